@@ -1,5 +1,7 @@
 """Gives the covering search its turns beside a check's own search, and joins their results.
 
+The search for bounded liveness takes its turns here too. With both, a check of liveness can pass.
+
 Turns are measured in work, and change only between levels. So the speed of a machine does not
 decide which search gives the verdict. A time limit, the memory and a failure in the random runs
 can, and after about a minute the number of threads.
@@ -9,7 +11,7 @@ from __future__ import annotations
 
 import logging
 import time
-from collections.abc import Callable, Generator, Iterable
+from collections.abc import Callable, Generator, Iterable, Mapping
 from functools import cached_property
 from math import inf
 from typing import TYPE_CHECKING
@@ -20,13 +22,14 @@ from modelcheck.checking.empty_check import no_step
 from modelcheck.checking.hangs.limit_marks import marked_goal
 from modelcheck.checking.options import CheckOptions
 from modelcheck.checking.too_large import has_memory_to_compile, is_left_open_by_limit
-from modelcheck.core.model.model import Check, ExpectCount, has_only_scenarios
+from modelcheck.core.model.model import Check, ExpectCount, Liveness, has_only_scenarios
 from modelcheck.core.results.check_result import CheckResult, Covering
 from modelcheck.core.results.conclude import all_undecided, with_constraint_note
 from modelcheck.core.results.control import ANY_VIOLATION, Control
 from modelcheck.core.results.disagreement import EnginesDisagree
 from modelcheck.core.results.expectations import (
     expects_length,
+    is_expected,
     is_listed,
     matters,
     should_hold,
@@ -41,6 +44,7 @@ from modelcheck.core.results.outcome import (
     Verdict,
     whole_graph_properties,
 )
+from modelcheck.core.results.phase import Phase
 from modelcheck.core.results.progress import NOTHING, Decided, Exercised, Snapshot
 from modelcheck.engines.native.budget import Budget, OutOfMemory
 from modelcheck.engines.native.layout import Unsupported
@@ -49,6 +53,7 @@ from modelcheck.support.limits import StopReason
 from modelcheck.support.stopping import OutOfTime, stopping_when
 
 if TYPE_CHECKING:
+    from modelcheck.checking.hangs.bounded.verdicts import BoundedTurns
     from modelcheck.engines.search.covering.rounds import CoveringSearch
 
 WORK_ALONE = 60_000_000
@@ -70,6 +75,7 @@ class CoveringTurns:
     """The covering search of one check, if it has a set of messages. Call `close` in any case.
 
     has_failed  returns true once random runs have made the check fail
+    bounded     the search for bounded liveness, once it has begun
     """
 
     def __init__(self, check: Check, options: CheckOptions, has_failed: Callable[[], bool]) -> None:
@@ -79,6 +85,8 @@ class CoveringTurns:
         self._needs_all_states = _needs_all_states(check, options)
         # Whether these are vacuous counts even if the check does not list them.
         self._unlisted = whole_graph_properties(check.model) if options.vacuity == "error" else ()
+        self._goals = [] if Phase.BOUNDED in options.skipped else _bounded_goals(check)
+        self.bounded: BoundedTurns | None = None
         self._search: CoveringSearch | None = None
         self._slices: Generator[None] | None = None
         self._is_over = False
@@ -99,21 +107,73 @@ class CoveringTurns:
             min(work, _WORK_AT_EQUAL_SHARES)
             + max(0, work - _WORK_AT_EQUAL_SHARES) / max(1, self._options.threads / 2)
         )
-        return self.is_due() or self.has_decided()
+        return self.is_due() or self.is_bounded_due() or self.has_decided()
 
     def _share(self, growth: float) -> float:
         if growth < 1:  # the levels have begun to shrink, so the end is in sight
             return 0
-        if any(map(self._matters, whole_graph_properties(self._check.model))):
+        if not self._may_pass():
             return _SHARE_WITHOUT_A_PASS
         # The faster its levels grow, the more of its work a search has before it.
         return min(growth**_SHARE_PER_GROWTH, _LARGEST_SHARE)
 
+    def _may_pass(self) -> bool:
+        """Return false if the two searches will leave some liveness property open, or the rest."""
+        wanted = set(filter(self._matters, whole_graph_properties(self._check.model)))
+        given_up = {*(self.bounded.search.results if self.bounded else ())} - {*self._bounded()}
+        is_safety_open = self._is_over and (self._search is None or self._search.outcome is None)
+        return not wanted or (wanted <= {*self._goals} - given_up and not is_safety_open)
+
     def is_due(self) -> bool:
         """Return true if the covering search has had less than its share, and may still help."""
+        own, other = self._works()
+        return not self._is_over and self._is_wanted(own, other, shares=self._has_open_goals())
+
+    def is_bounded_due(self) -> bool:
+        """Return the same of the search for bounded liveness."""
+        other, own = self._works()
+        return self._has_open_goals() and self._is_wanted(own, other, shares=not self._is_over)
+
+    def _works(self) -> tuple[int, int]:
+        """Return the work so far of the covering search, and of that for bounded liveness."""
+        bounded = self.bounded.search.work if self.bounded else 0
+        return (self._search.work if self._search else 0), bounded
+
+    def _has_open_goals(self) -> bool:
+        is_beside = self._allowed < inf  # no phase about hangs follows `finish`
+        return bool(self._goals) and is_beside and not (self.bounded and self.bounded.is_over)
+
+    def _is_wanted(self, own: int, other: int, *, shares: bool) -> bool:
         has_failed = self._plain.violated or self._has_failed()
-        work = self._search.work if self._search else 0
-        return work < self._allowed and not (has_failed or self._is_over or self.has_decided())
+        left = self._allowed / 2 if shares else self._allowed - other
+        return own < left and not (has_failed or self.has_decided())
+
+    def take_bounded_turn(self, control: Control) -> None:
+        """Like `take_turn`, for the search for bounded liveness."""
+        from modelcheck.checking.hangs.bounded.verdicts import BoundedTurns
+
+        if self.bounded is None and not has_memory_to_compile():
+            self._goals = []
+            return
+        bounded = self.bounded = self.bounded or BoundedTurns(
+            self._check, self._goals, self._options
+        )
+        began = time.monotonic() - self._seconds
+
+        def so_far() -> Snapshot:
+            seconds = time.monotonic() - began
+            return evolve(
+                NOTHING, distinct=bounded.search.nodes, seconds=seconds, checking="messages"
+            )
+
+        def goes_on() -> bool:
+            control.report(so_far)
+            return self.is_bounded_due() and not control.deadline.has_expired
+
+        try:
+            bounded.take_turn(control.deadline, goes_on)
+        finally:
+            self._seconds = time.monotonic() - began
 
     def take_turn(self, control: Control) -> None:
         """Search until that share is used up, or the check is decided."""
@@ -164,7 +224,7 @@ class CoveringTurns:
 
     def has_decided(self) -> bool:
         """Return true if the check's own search has nothing left to find."""
-        check, options, results = self._check, self._options, self._results()
+        check, options, results = self._check, self._options, self._results() | self._bounded()
         if not results or self._needs_all_states:
             return False
         failed = (r for r in results.values() if r.verdict in VIOLATED and r.kind != "reachable")
@@ -208,11 +268,24 @@ class CoveringTurns:
         self._allowed = inf
         self.take_turn(control)
 
-    def added_to(self, outcome: Outcome) -> CheckResult:
+    def bounded_passes(self, outcome: Outcome) -> dict[str, PropertyResult]:
+        """Return the bounded claims, if they are all that an unfinished search still lacks.
+
+        They count only after the phases about hangs, which begin with `added_to(outcome, these)`.
+        """
+        claims = {
+            name: result
+            for name, result in self._bounded().items()
+            if result.verdict is Verdict.HOLDS and not outcome[name].is_refuted
+        }
+        is_needed = claims and not outcome.complete
+        return claims if is_needed and self.added_to(outcome, claims).complete else {}
+
+    def added_to(self, outcome: Outcome, claims: Mapping[str, PropertyResult] = {}) -> CheckResult:
         """Return the result of the check, given the outcome of its own search."""
-        if self._search is None or outcome.complete:
+        if outcome.complete or not (self._search or self.bounded):
             return CheckResult.of(outcome)
-        own, concluded = self._results(), self._search.outcome
+        own, concluded = self._results(), self._search and self._search.outcome
         for result in (r for r in outcome.results if r.name in own and r.steps is not None):
             if own[result.name].steps is None and not (result.origin and result.origin.after):
                 raise EnginesDisagree(
@@ -221,6 +294,8 @@ class CoveringTurns:
         added = {r.name: own[r.name] for r in outcome.results if r.name in own and _is_open(r)}
         if concluded is not None:
             added = {name: marked_goal(concluded, result) for name, result in added.items()}
+        hangs = (r for r in self._bounded().values() if r.is_refuted)
+        added |= {r.name: r for r in hangs if not outcome[r.name].is_refuted} | {**claims}
         results = tuple(added.get(result.name, result) for result in outcome.results)
         notes = (
             note("maybe-not-shortest", _NOT_SHORTEST.format(name), name)
@@ -236,7 +311,8 @@ class CoveringTurns:
         if (nothing := no_step(joined)) is not None:
             raise SpecError([nothing])
         stats = None if concluded is None else concluded.stats
-        covering = Covering(stats, self._search.refusals, tuple(added), outcome.stats.distinct)
+        refusals = self._search.refusals if self._search else ()
+        covering = Covering(stats, refusals, tuple(added), outcome.stats.distinct)
         return evolve(CheckResult.of(joined), covering=covering)
 
     def _has_open(self, results: Iterable[PropertyResult]) -> bool:
@@ -247,6 +323,8 @@ class CoveringTurns:
 
     def close(self) -> None:
         """Release the states and the optimiser."""
+        if self.bounded is not None:
+            self.bounded.close()
         if self._slices is not None:
             from modelcheck.engines.native.tier_up import stop_optimising
 
@@ -259,6 +337,11 @@ class CoveringTurns:
             return {}
         results = self._search.outcome.results if self._search.outcome is not None else ()
         return {r.name: r for r in results if not _is_open(r)} | self._search.found
+
+    def _bounded(self) -> dict[str, PropertyResult]:
+        """Return the violations and the bounded claims that the search for them has found."""
+        results = self.bounded.search.results.items() if self.bounded else ()
+        return {name: found for name, found in results if isinstance(found, PropertyResult)}
 
     @cached_property
     def _has_messages(self) -> bool:
@@ -274,6 +357,13 @@ def may_be_covered(check: Check, options: CheckOptions) -> bool:
     # A pipeline is searched by stages.
     is_searched = not (has_only_scenarios(check.expectations) or check.model.pipeline.stages)
     return is_usual and is_searched and not options.needs_real_states
+
+
+def _bounded_goals(check: Check) -> list[str]:
+    """Return the liveness properties of which any violation would settle the expectation."""
+    names = (p.name for p in check.model.properties if isinstance(p, Liveness))
+    wanted = (name for name in names if matters(check, name))
+    return [name for name in wanted if should_hold(check, name) or is_expected(check, name, None)]
 
 
 def _needs_all_states(check: Check, options: CheckOptions) -> bool:

@@ -51,7 +51,7 @@ class May(Flag):
 class Row(NamedTuple):
     """One turn of a phase. `when` and `budget` say in words what `is_due` and `run` do.
 
-    alternates  true if it takes turns with the row before it, for as long as it is due
+    alternates  the number of rows before it with which it takes turns, for as long as it is due
     """
 
     phase: Phase
@@ -60,7 +60,7 @@ class Row(NamedTuple):
     budget: str
     run: Callable[[Deciding], None]
     may: May
-    alternates: bool = False
+    alternates: int = 0
 
 
 PHASES = (
@@ -102,9 +102,17 @@ PHASES = (
         "the search waits at a level, has not failed, and its levels do not shrink yet",
         Deciding.may_cover,
         "as much work as the search has had, up to eight times that while its levels grow fast; "
-        "a quarter if the check needs liveness too",
+        "a quarter if it cannot give a pass",
         Deciding.cover,
         May.FAIL | May.HOLD,
+    ),
+    Row(
+        Phase.BOUNDED,
+        "the same, and the check has a liveness property; a pass waits for `recovery runs`",
+        Deciding.may_bound_beside,
+        "half of that work, and all of it once the covering search has ended",
+        Deciding.bound_beside,
+        May.FAIL,
     ),
     Row(
         Phase.SEARCH,
@@ -113,7 +121,7 @@ PHASES = (
         "until the next turn of the covering search; it ends if that has decided the check",
         Deciding.continue_search,
         May.FAIL | May.HOLD,
-        alternates=True,
+        alternates=2,
     ),
     Row(
         Phase.REAL_HANGS,
@@ -272,5 +280,5 @@ def decide(
                 work.skip(row.phase)
             elif is_due:
                 work.take_turn(row.phase, row.run, may_hold=May.HOLD in row.may)
-            position += -1 if row.alternates and row.is_due(work) else 1
+            position += -row.alternates if row.alternates and row.is_due(work) else 1
         return work.final_result()

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from contextlib import ExitStack
 from functools import partial
 
@@ -28,7 +28,6 @@ from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.check_result import CheckResult
 from modelcheck.core.results.control import Control, unchanged
 from modelcheck.core.results.expectations import expecting_only
-from modelcheck.core.results.outcome import Outcome, PropertyResult
 from modelcheck.core.results.phase import Phase
 from modelcheck.core.results.reasons import UndecidedReason
 from modelcheck.engines.native.options import SearchOptions
@@ -196,6 +195,15 @@ class Deciding:
         assert self._covering is not None
         self._covering.take_turn(self._search.control.child())
 
+    def may_bound_beside(self) -> bool:
+        """Return true if the search waits for that for bounded liveness."""
+        return self.is_waiting() and self._covering is not None and self._covering.is_bounded_due()
+
+    def bound_beside(self) -> None:
+        """Give that its turn."""
+        assert self._covering is not None
+        self._covering.take_bounded_turn(self._search.control.child())
+
     def continue_search(self) -> None:
         """Let the search go on as in `begin_search`, or end it if the check is decided."""
         covering, search = self._covering, self._resumable
@@ -214,17 +222,18 @@ class Deciding:
         if is_last or not self.has_hang_at_limit():
             search.keep_found_hangs()
         if search.options.start is None:
-            self._begin_hangs(search.outcome)
+            self._begin_hangs()
         self._update()
 
-    def _begin_hangs(
-        self, outcome: Outcome, ready: Mapping[str, PropertyResult] | None = None
-    ) -> None:
-        """Give the phases about hangs their outcome; `ready` is as in `GoalVerdicts`."""
-        search = self._search
+    def _begin_hangs(self) -> None:
+        """Give the phases about hangs their outcome, with any bounded claims that complete it."""
+        search, covering = self._search, self._covering
+        ready = covering.bounded_passes(search.outcome) if covering else {}
+        outcome = covering.added_to(search.outcome, ready) if covering and ready else search.outcome
         # What is found without some phase must not be remembered.
         options = evolve(search.options, cache=None) if self._options.skipped else search.options
-        self._hangs = GoalVerdicts(outcome, options, search.control.deadline, ready)
+        begun = covering.bounded if covering else None
+        self._hangs = GoalVerdicts(outcome, options, search.control.deadline, ready, begun)
 
     def _update(self) -> None:
         search, hangs = self._search, self._hangs

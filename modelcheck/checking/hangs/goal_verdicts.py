@@ -48,14 +48,16 @@ from modelcheck.language.loading.file import LoadedCheck
 from modelcheck.support.deadline import Deadline
 
 if TYPE_CHECKING:
+    from modelcheck.checking.hangs.bounded.verdicts import BoundedTurns
     from modelcheck.checking.hangs.recovery.fixed_round import Tested
 
 
 class GoalVerdicts(HangProofs):
     """Applies the table: `bound` comes before `seek_loops`, and `test_recovery` after it.
 
-    ready  by name, the results of `bounded_verdicts` that another search has already obtained. They
+    ready  by name, the bounded claims that were established beside an unfinished search. They
            replace those of the outcome, which must be complete and count the limits it has reached
+    begun  a search for bounded liveness that has taken turns with the check's own, and may go on
     """
 
     def __init__(
@@ -64,7 +66,9 @@ class GoalVerdicts(HangProofs):
         options: SearchOptions,
         deadline: Deadline,
         ready: Mapping[str, PropertyResult] | None = None,
+        begun: BoundedTurns | None = None,
     ) -> None:
+        self._begun = begun
         ready = ready or {}
         if ready:
             outcome = with_results(outcome, tuple(ready.get(r.name, r) for r in outcome.results))
@@ -91,10 +95,12 @@ class GoalVerdicts(HangProofs):
 
     def bound(self) -> None:
         """Try to establish the bounded claim for each open liveness property."""
-        from modelcheck.checking.hangs.bounded.verdicts import NotBounded, bounded_verdicts
+        from modelcheck.checking.hangs.bounded.verdicts import BoundedTurns, NotBounded
 
-        check, names = self._searched.check, self.unbounded_goals
-        for name, found in bounded_verdicts(check, names, self._options, self._deadline).items():
+        turns, names = self._begun, self.unbounded_goals
+        if turns is None or {*turns.names} != {*names}:
+            turns = BoundedTurns(self._searched.check, names, self._options)
+        for name, found in turns.finish(self._deadline).items():
             searched = self._results[name]
             if not isinstance(found, NotBounded):
                 if found.verdict is Verdict.HOLDS:

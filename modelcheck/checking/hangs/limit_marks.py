@@ -60,7 +60,11 @@ def marked_goal(outcome: Outcome, result: PropertyResult) -> PropertyResult:
 def marked_run(result: PropertyResult) -> PropertyResult:
     """Mark a violation that a random run has found, if a limit stops an action at its end."""
     assert result.origin is not None
-    model = result.origin.model
+    return marked_in(result.origin.model, result)
+
+
+def marked_in(model: Model, result: PropertyResult) -> PropertyResult:
+    """Mark a violation whose trace is a run of this model, if any of its limits may matter."""
     return _marked(result, model, model.limits)
 
 

@@ -8,6 +8,7 @@ from itertools import pairwise
 from attrs import evolve
 
 from modelcheck.checking.hangs.bounded.instance import Instance
+from modelcheck.checking.hangs.limit_marks import marked_in
 from modelcheck.checking.hangs.recovery.misses import proved_round
 from modelcheck.core.model.model import Check, Liveness, Model, fair_number
 from modelcheck.core.model.stuttering import counts_for_fairness
@@ -72,15 +73,20 @@ def violation(
     assert isinstance(goal, Liveness)
     if own is not None and lasso_violates(Semantics(low), own, goal):
         result = confirmed(low, _result(claim, low, own))
-        end = point_of_no_return(low, result)
-        # The goal may still be within reach for steps that a limit stops.
-        if end is None or low.limits:
-            return result
-        trace = Trace(own.states[: end.step + 1], own.steps[: end.step], end.step)
-        return evolve(result, verdict=Verdict.BLOCKS, steps=end.step, trace=trace, loop_fairness=())
+        return _blocked(low, result) or result
     result, bound = _result(claim, instance.searched, lasso), claim.bound
     model = instance.searched
     return proved_round(check, result, bound.line, bound.binding, model, lasso, Deadline())
+
+
+def _blocked(model: Model, lasso: PropertyResult) -> PropertyResult | None:
+    """Cut a lasso at a state from which no action leads to the goal, whatever the limits."""
+    run = lasso.trace
+    if run is None or (end := point_of_no_return(model, lasso)) is None:
+        return None
+    trace = Trace(run.states[: end.step + 1], run.steps[: end.step], end.step)
+    blocked = evolve(lasso, verdict=Verdict.BLOCKS, steps=end.step, trace=trace, loop_fairness=())
+    return blocked if marked_in(model, blocked).at_limit is None else None
 
 
 def _result(claim: Claim, model: Model, lasso: Trace) -> PropertyResult:
