@@ -66,7 +66,7 @@ _SHARE_WITHOUT_A_PASS = 1 / 4
 _SHARE_PER_GROWTH = 5
 _LARGEST_SHARE = 8
 
-_NOT_SHORTEST = "the covering search found `{}`; a shorter trace may exist"
+_NOT_SHORTEST = "the {} found `{}`; a shorter trace may exist"
 
 _log = logging.getLogger("modelcheck")
 
@@ -298,7 +298,7 @@ class CoveringTurns:
         added |= {r.name: r for r in hangs if not outcome[r.name].is_refuted} | {**claims}
         results = tuple(added.get(result.name, result) for result in outcome.results)
         notes = (
-            note("maybe-not-shortest", _NOT_SHORTEST.format(name), name)
+            note("maybe-not-shortest", _NOT_SHORTEST.format(_finder(result), name), name)
             for name, result in added.items()
             if result.trace is not None and result.verdict in VIOLATED
         )
@@ -357,6 +357,10 @@ def may_be_covered(check: Check, options: CheckOptions) -> bool:
     # A pipeline is searched by stages.
     is_searched = not (has_only_scenarios(check.expectations) or check.model.pipeline.stages)
     return is_usual and is_searched and not options.needs_real_states
+
+
+def _finder(result: PropertyResult) -> str:
+    return "search for bounded liveness" if result.kind == "liveness" else "covering search"
 
 
 def _bounded_goals(check: Check) -> list[str]:

@@ -32,7 +32,8 @@ class PhaseLog:
         # A bounded claim joins it only when the loops and the runs have not refuted the goal.
         if result is not None and Phase.BOUNDED in self._done:
             holding = (r for r in result.results if r.verdict is Verdict.HOLDS and r.within_limits)
-            earlier = {r.name: Phase.BOUNDED for r in holding} | earlier
+            goals = (r for r in result.results if r.name in covered and r.kind == "liveness")
+            earlier |= {r.name: Phase.BOUNDED for r in (*holding, *goals)}
         self._add(phase, seconds, [])
         for finding in new:
             self._add(earlier.get(finding[0], phase), 0.0, [finding])

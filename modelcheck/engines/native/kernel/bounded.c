@@ -330,6 +330,7 @@ void begin(Bounded *b, u64 which) {
   b->instances = &area(b)->instances;
   b->listed = &area(b)->listed;
   clear_table(b->host, b->instances, 1 + b->key_words, 0);
+  area(b)->coarse.served.size = area(b)->fine.served.size = 0; /* the masks may be wider now */
   clear_graph(b, graph_of(b, which), which == OF_STATES);
   zeros(b->host, &graph_of(b, which)->seen, b->predicates);
   area(b)->cut[which] = 0;

@@ -27,10 +27,17 @@ struct cycles {
   struct vector current; /* the part that is being narrowed */
   struct vector positions, spare, holders;
   struct table labels;
-  struct table served;  /* the instances that have an edge, with what all of these take or send */
+  struct vector served; /* a `struct service` for each instance */
   struct table enabled; /* an instance and the message that it waits for, with `struct tally` */
   struct components components;
   struct lists inner;
+  u64 round; /* counts the times that `served` was filled */
+};
+
+/* If `round` is the current one, the instance has an edge, and all of these take or send `touched`. */
+struct service {
+  u64 round;
+  u64 touched[];
 };
 
 struct tally {
@@ -93,8 +100,10 @@ static void add_edges(Bounded *b, struct cycles *c, u64 from, const u64 *lower) 
     bool may_count = counts_for_fairness(b, step, node_at(g, from)->upper, lower);
     label[0] = may_count ? step->instance : NO_NODE;
     copy_words(label + 1, output(b, step, NEEDS), 3 * b->mask_words);
-    struct edge edge = {from, to, add(b->host, &c->labels, label), 0};
-    *(struct edge *)push(b->host, &c->edges, 2) = edge;
+    /* Most graphs have one node, and so few edges that looking for an equal label does not pay. */
+    u32 number =
+        g->nodes.count == 1 ? append(b->host, &c->labels, label) : add(b->host, &c->labels, label);
+    *(struct edge *)push(b->host, &c->edges, 2) = (struct edge){from, to, number, 0};
     b->work += WORK_OF_NODE;
   }
 }
@@ -164,6 +173,7 @@ static void begin_cycles(Bounded *b, struct cycles *c, const u64 *absent) {
       add_edges(b, c, n, lower);
     }
   }
+  b->listed_for = count == 1 ? c : 0;
   struct part *whole = resize(b->host, &c->current, part_words(b));
   zero(whole, part_words(b));
   whole->end_of_members = count;
@@ -233,21 +243,29 @@ static bool late_lower_bound(const Bounded *b, const struct graph *g, u64 node, 
   return has_state;
 }
 
+static INLINE struct service *service_of(const Bounded *b, const struct cycles *c, u64 instance) {
+  return (struct service *)(c->served.words + instance * (1 + b->mask_words));
+}
+
 static void note_served(Bounded *b, struct cycles *c) {
-  clear_table(b->host, &c->served, 1, b->mask_words);
+  u64 known = c->served.size, words = b->instances->count * (1 + b->mask_words);
+  if (words > known) zero(push(b->host, &c->served, words - known), words - known);
+  c->round++;
   EACH_EDGE(edge, c) {
-    u64 known = c->served.count;
-    u32 number = add(b->host, &c->served, row(&c->labels, edge->label));
-    u64 *touched = row(&c->served, number) + 1;
+    u64 instance = row(&c->labels, edge->label)[0];
+    if (instance == NO_NODE) continue;
+    struct service *service = service_of(b, c, instance);
     EACH_WORD(w, b) {
       u64 own = on_edge(b, c, edge, TAKES)[w] | on_edge(b, c, edge, SENDS)[w];
-      touched[w] = number == known ? own : own & touched[w];
+      service->touched[w] = service->round == c->round ? own & service->touched[w] : own;
     }
+    service->round = c->round;
   }
 }
 
-static INLINE bool has_edge(const struct cycles *c, u64 instance) {
-  return find(&c->served, &instance) != NO_NODE;
+static INLINE bool has_edge(const Bounded *b, const struct cycles *c, u64 instance) {
+  bool is_known = instance * (1 + b->mask_words) < c->served.size;
+  return is_known && service_of(b, c, instance)->round == c->round;
 }
 
 static void count_enabled(Bounded *b, struct cycles *c, u64 instance, u64 message, u64 node) {
@@ -261,16 +279,20 @@ static void count_enabled(Bounded *b, struct cycles *c, u64 instance, u64 messag
    Returns false if one of them is strongly fair and has no edge. */
 static bool note_enabled(Bounded *b, struct cycles *c, u64 node, const u64 *upper,
                          const u64 *lower) {
-  list_steps(b, key_at(&c->graph, node), upper, lower, upper, IS_FINITE | IS_UNFAIR);
+  /* If no guard reads messages, the steps of a single node are still listed, and are all certain. */
+  bool is_listed = !b->guards_test && b->listed_for == c;
+  if (!is_listed)
+    list_steps(b, key_at(&c->graph, node), upper, lower, upper, IS_FINITE | IS_UNFAIR);
   EACH_STEP(step, b) {
-    if (!counts_for_fairness(b, step, lower, upper)) continue;
     const u64 *needs = output(b, step, NEEDS);
+    if (!includes(upper, needs, b->mask_words)) continue;
+    if (!counts_for_fairness(b, step, lower, upper)) continue;
     bool needs_one = common_bits(needs, needs, b->mask_words) == 1;
     EACH_WORD(w, b) {
       if (!needs_one || !needs[w]) continue;
       count_enabled(b, c, step->instance, 64 * w + lowest_bit(needs[w]), node);
     }
-    if (!includes(lower, needs, b->mask_words) || has_edge(c, step->instance)) continue;
+    if (!includes(lower, needs, b->mask_words) || has_edge(b, c, step->instance)) continue;
     if (step->traits & IS_STRONG) return false;
     count_enabled(b, c, step->instance, NO_NODE, node);
   }
@@ -334,14 +356,14 @@ static bool apply_fairness(Bounded *b, struct cycles *c) {
       return true;
     }
     if (nodes < holders[message] || has(absent_in(c), message)) continue;
-    u32 served = find(&c->served, &instance);
+    bool is_served = has_edge(b, c, instance);
     bool is_strong = b->traits[row(b->instances, instance)[0]] & IS_STRONG;
-    if (served == NO_NODE && (is_strong || !has(taken, message))) {
+    if (!is_served && (is_strong || !has(taken, message))) {
       /* Delivery: so it would be if this message were ever in flight. */
       flip(absent_in(c), message);
       has_changed = true;
     } else if (c->graph.has_lower_in_key && !has(exact_in(b, c), message) &&
-               (served == NO_NODE || has(row(&c->served, served) + 1, message))) {
+               (!is_served || has(service_of(b, c, instance)->touched, message))) {
       /* Renewal: the message is taken or sent again, and from then on the lower bound has it. */
       flip(exact_in(b, c), message);
       has_changed = true;

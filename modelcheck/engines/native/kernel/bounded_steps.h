@@ -63,6 +63,7 @@ typedef struct {
   u64 action, instance, skipped, names_instances;
   struct table *instances; /* of fairness: the action, and the arguments */
   struct vector *listed;
+  void *listed_for; /* a caller may claim the listed steps, until the next ones */
   u64 is_goal_undefined;
 
   u64 work, step_work, most_work;
@@ -201,6 +202,7 @@ static NOINLINE bool list_steps(Bounded *b, const u64 *core, const u64 *offered,
   b->skipped = skipped;
   b->names_instances = skipped & IS_FINITE;
   b->listed->size = 0;
+  b->listed_for = 0;
   zero(b->counts, ACTIONS);
   __builtin_memset(b->hits + b->first_error, 0, b->end_of_errors - b->first_error);
   step(b->state, b, b->after, b->hits, b->counts);

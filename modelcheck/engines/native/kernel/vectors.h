@@ -71,7 +71,12 @@ static inline u64 *slot_of(const struct table *t, const u64 *key, u64 tag) {
   for (u64 at = tag;; at++) {
     u64 *slot = t->slots.words + (at & (t->slots.size - 1));
     if (!*slot) return slot;
-    if (*slot >> 32 == tag && equal(row(t, (u32)*slot - 1), key, t->width)) return slot;
+    if (*slot >> 32 != tag) continue;
+    u64 differing = 0;
+    for (u64 i = 0; i < t->width; i++) {
+      differing |= row(t, (u32)*slot - 1)[i] ^ key[i];
+    }
+    if (!differing) return slot;
   }
 }
 
@@ -98,6 +103,15 @@ static inline u32 add(const Host *host, struct table *t, const u64 *key) {
     }
   }
   return t->count - 1;
+}
+
+/* Adds a row that will not be looked up, and returns its number. */
+static INLINE u32 append(const Host *host, struct table *t, const u64 *key) {
+  u64 *new = push(host, &t->rows, t->stride);
+  for (u64 i = 0; i < t->width; i++) {
+    new[i] = key[i];
+  }
+  return t->count++;
 }
 
 /* --- A heap with the least word first --- */
