@@ -313,6 +313,10 @@ class CoveringTurns:
         stats = None if concluded is None else concluded.stats
         refusals = self._search.refusals if self._search else ()
         covering = Covering(stats, refusals, tuple(added), outcome.stats.distinct)
+        if self.bounded is not None:
+            reasons = self.bounded.reasons.items()
+            open_goals = tuple((name, why) for name, why in reasons if _is_open(joined[name]))
+            covering = evolve(covering, open_goals=open_goals)
         return evolve(CheckResult.of(joined), covering=covering)
 
     def _has_open(self, results: Iterable[PropertyResult]) -> bool:

@@ -203,9 +203,11 @@ class Covering:
     refusals  why each set of messages that it has left in the states is not covered
     decided   the names of the results that it has decided
     searched  the number of states that the check's own search has found
+    open_goals  each liveness property that the search for bounded liveness has left open, and why
     """
 
     stats: Stats | None
     refusals: tuple[Refusal, ...]
     decided: tuple[str, ...]
     searched: int
+    open_goals: tuple[tuple[str, str], ...] = ()

@@ -194,6 +194,10 @@ def unfinished_lines(first: CheckResult) -> list[str]:
         return [f"{INDENT}help: give more of the steps, or try `modelcheck simulate` with `--from`"]
     covering = first.covering if first.as_expected is None and not first.complete else None
     lines = [] if covering is None else _covering_lines(first, covering)
+    open_goals = () if covering is None else covering.open_goals
+    lines += (
+        f"it is not shown that every wait of `{name}` ends: {why}" for name, why in open_goals
+    )
     if first.smaller_instances is not None:
         lines += _smaller_instances_lines(first, first.smaller_instances)
     is_unfinished = not first.complete and first.simulation is None

@@ -10,6 +10,7 @@ from attrs import evolve
 from modelcheck.checking.hangs.bounded.instance import Instance
 from modelcheck.checking.hangs.limit_marks import marked_in
 from modelcheck.checking.hangs.recovery.misses import proved_round
+from modelcheck.core.analysis.dependencies import variables_read
 from modelcheck.core.model.model import Check, Liveness, Model, fair_number
 from modelcheck.core.model.stuttering import counts_for_fairness
 from modelcheck.core.model.values import State
@@ -82,6 +83,9 @@ def violation(
 def _blocked(model: Model, lasso: PropertyResult) -> PropertyResult | None:
     """Cut a lasso at a state from which no action leads to the goal, whatever the limits."""
     run = lasso.trace
+    # The search for that state leaves out the steps that change only ghosts.
+    if any(v.ghost or v.ghost_locals for v in variables_read(lasso.part)):
+        return None
     if run is None or (end := point_of_no_return(model, lasso)) is None:
         return None
     trace = Trace(run.states[: end.step + 1], run.steps[: end.step], end.step)

@@ -178,7 +178,7 @@ class BoundedSearch:
             if graphs.cut(Graph.BOUNDS):
                 break
             if graphs.size(Graph.BOUNDS) >= most:
-                raise NotApplicable("the search beyond the limit needs more than `--states`")
+                raise NotApplicable("the search for bounded liveness needs more than `--states`")
             if graphs.size(Graph.BOUNDS) >= next_look:
                 next_look = 4 * next_look if 4 * next_look < _LAST_LOOK else NO_LIMIT
                 if (yield from self._examined(Graph.BOUNDS)):

@@ -25,8 +25,11 @@ from unittest.mock import patch
 
 import llvmlite.binding as llvm
 
+from modelcheck.checking.hangs.bounded.verdicts import bounded_verdicts
 from modelcheck.checking.search import search
 from modelcheck.checking.simulation import run_simulation
+from modelcheck.core.model.model import Liveness
+from modelcheck.core.results.outcome import PropertyResult
 from modelcheck.engines.native import jit, memory
 from modelcheck.engines.native.compiler import _initialize
 from modelcheck.engines.native.kernel.abi import FOLDER
@@ -34,6 +37,7 @@ from modelcheck.engines.native.kernel_config import Tuning
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.native.simulation.simulate import SimulationOptions
 from modelcheck.language.loading import loader
+from modelcheck.support.deadline import Deadline
 from modelcheck.support.limits import Limits
 from tests.covering_alone import covering_search, differences, whole_search
 from tests.in_process import InProcess
@@ -140,12 +144,22 @@ def cover(name: str) -> None:
     assert covering.work and differences(covering, whole_search(check)) == [], name
 
 
+def bound(name: str) -> None:
+    """The search for bounded liveness of each check of a file."""
+    file = loader.load(name)
+    for check in map(file.instance, file):
+        names = [prop.name for prop in check.model.properties if isinstance(prop, Liveness)]
+        results = bounded_verdicts(check, names, SearchOptions(), Deadline())
+        assert all(isinstance(result, PropertyResult) for result in results.values()), results
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("files", nargs="+")
     parser.add_argument("--checks", type=int, default=1, help="how many of each file")
     parser.add_argument("--states", type=int, default=20_000, help="the limit of each search")
     parser.add_argument("--covering", action="store_true", help="make only the covering search")
+    parser.add_argument("--bounded", action="store_true", help="only that for bounded liveness")
     parser.add_argument("--cflags", default="")
     parser.add_argument("--source", type=Path, default=FOLDER, help="another copy of the kernel")
     options = parser.parse_args()
@@ -163,6 +177,8 @@ def main() -> None:
             "search.packets.PACKET_WORDS": 200,
             "search.marks._CHUNK_WORDS": 200,
             "cluster.partition.OUTBOX_WORDS": 400,
+            "bounded.host._FIRST_WORDS": 0,
+            "bounded.graphs._FIRST_MASK_WORDS": 1,
             "passes.passes._FEW": 64,
             "passes.passes.CHUNK": 100,
         }.items():
@@ -170,6 +186,8 @@ def main() -> None:
         for name in options.files:
             if options.covering:
                 cover(name)
+            elif options.bounded:
+                bound(name)
             else:
                 run(name, options.checks, Limits(states=options.states))
 

@@ -21,10 +21,13 @@ SOME = [
     corpus.QUORUM_REGISTER,
     "tests/cases/wide_states_with_loops.model",
 ]
-"""Together they use every part of the kernel but the covering search."""
+"""Together they use every part of the kernel but the covering search and bounded liveness."""
 
 COVERED = ["unions_invent_two_leaders", "deadlock_needs_a_blocking_message", "wide_messages"]
 """These use its renamings, its test for deadlock, and its lists."""
+
+HANGS = ["h1_prevote_resets_timer", "h5_timer_not_rearmed", "h6_client_trusts_pong"]
+"""These have renamings, guards that test messages, wider masks, and real loops."""
 
 SANITIZERS = {"asan": "address,undefined", "tsan": "thread"}
 
@@ -61,6 +64,14 @@ def test_the_kernel_is_clean(sanitizer: str) -> None:
 @pytest.mark.nightly
 def test_the_covering_search_is_clean() -> None:
     done = drive("asan", "--covering", *(f"tests/cases/network/{name}.model" for name in COVERED))
+    assert (done.returncode, done.stderr) == (0, ""), done.stdout
+
+
+@pytest.mark.nightly
+def test_the_search_for_bounded_liveness_is_clean() -> None:
+    done = drive(
+        "asan", "--bounded", *(f"tests/cases/network/pairs/{name}.model" for name in HANGS)
+    )
     assert (done.returncode, done.stderr) == (0, ""), done.stdout
 
 
