@@ -45,3 +45,16 @@ def test_the_repair_of_a_hang_passes_without_its_liveness(path: Path) -> None:
     (name,) = re.findall(r"(?m)^liveness (\w+)", path.read_text("utf-8"))
     code, said = checked(path, "repair", "--without", name)
     assert (code, said["verdict"]) == (0, "holds")
+
+
+@pairs("h")
+def test_a_hang_fails(path: Path) -> None:
+    code, said = checked(path, "bug")
+    failed = {prop["kind"] for prop in said["properties"] if prop["steps"] is not None}
+    assert code == 1 and failed and failed <= {"liveness", "deadlock"}
+
+
+@pairs("h[12356]")  # the fourth has millions of cores beyond its limit
+def test_the_repair_of_a_hang_passes(path: Path) -> None:
+    code, said = checked(path, "repair")
+    assert (code, said["verdict"]) == (0, "holds")
