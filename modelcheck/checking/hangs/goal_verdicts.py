@@ -8,7 +8,8 @@ The first row that applies gives it:
     a proof without limits that is not vacuous                              holds, without limits
     a loop that repeats for many rounds, or a random run that does not
       recover, without a proof; or a search for one that was stopped        undecided
-    the bounded claim (`bounded/`)                                          holds within the limits
+    the bounded claim: from `bounded/`, or from a search in which no
+      waiting run meets a limit                                             holds within the limits
     no hang within the limits, no fair cycle in any graph, and random
       runs that recover (`recovery/fixed_round.py`)                         sampled
     anything else                                                           undecided
@@ -31,6 +32,7 @@ from modelcheck.checking.hangs.hang_proofs import HangProofs, as_violation, unde
 from modelcheck.checking.hangs.loops.found import FoundLoop
 from modelcheck.checking.hangs.shared_budget import SharedBudget
 from modelcheck.core.model.model import Liveness
+from modelcheck.core.model.open_model import limits_of
 from modelcheck.core.results.expectations import with_results
 from modelcheck.core.results.outcome import Outcome, PropertyResult, Verdict
 from modelcheck.core.results.reasons import (
@@ -109,7 +111,7 @@ class GoalVerdicts(HangProofs):
                         self._seek_trap(name, SharedBudget())
                 else:
                     self._settle(found)
-            elif self._has_no_wait(searched):
+            elif not found.may_hang and self._never_waits_at_limit(searched):
                 self._note_claim(searched)
             else:
                 self._attempts[name] = WithinLimits(found.why, found.run, self._parameters)
@@ -120,16 +122,26 @@ class GoalVerdicts(HangProofs):
         self._claims[holding.name] = holding
         self._attempts[holding.name] = WithinLimits(parameters=self._parameters)
 
-    def _has_no_wait(self, searched: PropertyResult) -> bool:
-        """Return true if the complete search shows that no wait begins within the limits.
+    def _never_waits_at_limit(self, searched: PropertyResult) -> bool:
+        """Return true if the check's own search shows that no waiting run meets a limit.
 
-        The claim is then true, and `checking/triggers.py` demands a trigger in another check.
+        That search has then seen every wait of the claim to its end, with the design's own values
+        of the parameters. So this also serves a design that the bounded search must refuse.
         """
-        prop = self._searched.check.model.property(searched.name)
+        outcome = self._searched
+        prop = outcome.check.model.property(searched.name)
         assert isinstance(prop, Liveness)
-        # A line with an assumption is also untriggered if its runs meet that only beyond a limit.
-        is_plain = not any(line.assumed for line in prop.obligations)
-        return searched.verdict is Verdict.HOLDS and is_plain and not searched.triggered
+        if searched.verdict is not Verdict.HOLDS or outcome.outside:
+            return False
+        # No wait begins, and `checking/triggers.py` demands one in another check. But a line with
+        # an assumption is also untriggered if its runs meet that only beyond a limit.
+        if not (searched.triggered or any(line.assumed for line in prop.obligations)):
+            return True
+        # `is_pending_at_limit` ignores faults, and a goal that is true but must also stay so.
+        faults = (a for a in outcome.check.model.actions if a.fault and not a.is_finite)
+        stops_fault = any(g.limit in outcome.reached_limits for a in faults for g in limits_of(a))
+        must_stay = any(line.kind == "eventually always" for line in prop.obligations)
+        return not (searched.is_pending_at_limit or stops_fault or must_stay)
 
     @property
     def _parameters(self) -> tuple[tuple[str, int], ...]:

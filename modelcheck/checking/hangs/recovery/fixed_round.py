@@ -10,7 +10,8 @@ from typing import NamedTuple
 
 from attrs import evolve
 
-from modelcheck.checking.hangs.recovery.runs import with_recovery
+from modelcheck.checking.hangs.recovery.rooms import rooms
+from modelcheck.checking.hangs.recovery.runs import reads_parameters, with_recovery
 from modelcheck.core.model.model import Check, ExpectHolds, Model
 from modelcheck.core.model.terms import Truth
 from modelcheck.core.results.expectations import with_results
@@ -47,6 +48,10 @@ def tested_recovery(
     check: Check, names: Sequence[str], options: SearchOptions, deadline: Deadline
 ) -> Iterator[Tested]:
     """Yield what the runs show of each of these liveness properties."""
+    if (room := next(rooms(check), None)) is not None and room.computes:
+        # No runs could show recovery, and states that grow with the parameter make them very slow.
+        yield from (_open(name, reads_parameters(room)) for name in names)
+        return
     left = list(names)
     while left:
         try:

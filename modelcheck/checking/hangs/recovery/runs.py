@@ -202,10 +202,15 @@ def _untested(room: Room, sampler: Sampler) -> RecoveryUntested | None:
     if simulation.end is not None:
         return RecoveryUntested("another goal has ended the runs")
     if room.computes:  # `when tries < MAX` would give the room more tries than the design has
-        return RecoveryUntested(f"the design itself reads {listing(room.names, 'or')}")
+        return reads_parameters(room)
     if cut := simulation.tally().recoveries.cut:
         return RecoveryUntested(f"a limit or a bound has cut {plural(cut, 'run')} short")
     return None
+
+
+def reads_parameters(room: Room) -> RecoveryUntested:
+    """Return the reason for a room that `computes`."""
+    return RecoveryUntested(f"the design itself reads {listing(room.names, 'or')}")
 
 
 def _stopped(result: SimulationResult, stop: Stop) -> SimulationResult:

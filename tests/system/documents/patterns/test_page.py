@@ -85,13 +85,22 @@ def test_a_mistake_has_the_effect_that_the_text_warns_of(
     assert not plain_search(file[check]).as_expected
 
 
-@pytest.mark.parametrize(
-    ("right", "wrong"), [("MAX = 4 ", "MAX = 2 "), ("timeout at most 1", "timeout at most 3")]
-)
-def test_too_few_terms_still_pass(right: str, wrong: str, tmp_path: Path) -> None:
+@pytest.mark.nightly
+def test_the_election_holds_after_any_faults_that_end_within_its_limit(tmp_path: Path) -> None:
+    (path := tmp_path / "example.model").write_text(PATTERNS["election"].text, "utf-8")
+    result = modelcheck.check(path, "correct")
+    assert result and result.verdict == "holds" and result["Elects"].within_limits.is_established
+    assert result.finite_faults == ["early_timeout", "drop"]
+
+
+@pytest.mark.parametrize(("terms", "timeouts"), [(2, 1), (4, 3)])
+def test_too_few_terms_for_the_budgets_still_pass(
+    terms: int, timeouts: int, tmp_path: Path
+) -> None:
     text = PATTERNS["election"].text
-    assert text.count(right) == 1
-    (path := tmp_path / "example.model").write_text(text.replace(right, wrong), "utf-8")
+    assert text.count("MAX = 3 ") == 1
+    budgets = f"faults early_timeout = {timeouts}, drop = 1\n  MAX = {terms} "
+    (path := tmp_path / "example.model").write_text(text.replace("MAX = 3 ", budgets), "utf-8")
     outcome = plain_search(modelcheck.load(path)["correct"])
     assert outcome.as_expected and outcome["Elects"].without_limits.is_proved
 
