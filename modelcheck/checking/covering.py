@@ -140,8 +140,7 @@ class CoveringTurns:
         return (self._search.work if self._search else 0), bounded
 
     def _has_open_goals(self) -> bool:
-        is_beside = self._allowed < inf  # no phase about hangs follows `finish`
-        return bool(self._goals) and is_beside and not (self.bounded and self.bounded.is_over)
+        return bool(self._goals) and not (self.bounded and self.bounded.is_over)
 
     def _is_wanted(self, own: int, other: int, *, shares: bool) -> bool:
         has_failed = self._plain.violated or self._has_failed()
@@ -267,6 +266,19 @@ class CoveringTurns:
         """Search alone, within the check's limits."""
         self._allowed = inf
         self.take_turn(control)
+
+    def can_finish_bounded(self, outcome: Outcome) -> bool:
+        """Like `can_finish`, if the search for bounded liveness can give the missing pass."""
+        has_had_time = StopReason.SECONDS in outcome.stop_reasons and self.bounded is not None
+        is_covered = self._search is not None and self._search.outcome is not None
+        if has_had_time or not (is_covered and self._has_open_goals() and self._may_pass()):
+            return False
+        return is_left_open_by_limit(self.added_to(outcome))
+
+    def finish_bounded(self, control: Control) -> None:
+        """Like `finish`, for that search."""
+        self._allowed = inf
+        self.take_bounded_turn(control)
 
     def bounded_passes(self, outcome: Outcome) -> dict[str, PropertyResult]:
         """Return the bounded claims, if they are all that an unfinished search still lacks.

@@ -1,7 +1,8 @@
 """The verdict of a user's check: `decide` is one loop over `PHASES`, all the work that can give it.
 
-The phases up to `recovery runs` share one `--seconds`, and each later one gets it anew. `--states`
-and `--memory` bound each search separately, but a neighbour has its own limit on states.
+The phases up to `recovery runs` share one `--seconds`. Each later one gets it anew, and so does a
+search that goes on alone after a limit. `--states` and `--memory` bound each search separately, but
+a neighbour has its own limit on states.
 
 The budget of a proof, a trap or a loop is that of one attempt. The failed attempts at properties
 that stay undecided share one and a half of them, and each later one gets an eighth
@@ -124,6 +125,22 @@ PHASES = (
         alternates=2,
     ),
     Row(
+        Phase.COVERING,
+        "`--states` or the memory has stopped the search, or `--seconds` has before its first turn",
+        Deciding.may_finish_covering,
+        "those limits again, but at most a minute for `--seconds`",
+        Deciding.finish_covering,
+        May.FAIL | May.HOLD,
+    ),
+    Row(
+        Phase.BOUNDED,
+        "the same, and the covering search has decided all but the liveness properties",
+        Deciding.may_finish_bounded,
+        "the same, for this and the later rows about hangs",
+        Deciding.finish_bounded,
+        May.FAIL | May.HOLD,
+    ),
+    Row(
         Phase.REAL_HANGS,
         "the search is complete, and misses a goal by a run that may rely on a `limit`",
         Deciding.has_hang_at_limit,
@@ -189,14 +206,6 @@ PHASES = (
         "`RUNS`, 500 ordinary runs and as many that test recovery, with a fixed seed",
         Deciding.test_recovery,
         May.FAIL | May.HOLD | May.DOUBT,
-    ),
-    Row(
-        Phase.COVERING,
-        "`--states` or the memory has stopped the search, or `--seconds` has before its first turn",
-        Deciding.may_finish_covering,
-        "those limits again, but at most a minute for `--seconds`",
-        Deciding.finish_covering,
-        May.FAIL | May.HOLD,
     ),
     Row(
         Phase.STOPPED_FAULTS,

@@ -222,10 +222,10 @@ class Deciding:
         if is_last or not self.has_hang_at_limit():
             search.keep_found_hangs()
         if search.options.start is None:
-            self._begin_hangs()
+            self._begin_hangs(search.control.deadline)
         self._update()
 
-    def _begin_hangs(self) -> None:
+    def _begin_hangs(self, deadline: Deadline) -> None:
         """Give the phases about hangs their outcome, with any bounded claims that complete it."""
         search, covering = self._search, self._covering
         ready = covering.bounded_passes(search.outcome) if covering else {}
@@ -233,7 +233,7 @@ class Deciding:
         # What is found without some phase must not be remembered.
         options = evolve(search.options, cache=None) if self._options.skipped else search.options
         begun = covering.bounded if covering else None
-        self._hangs = GoalVerdicts(outcome, options, search.control.deadline, ready, begun)
+        self._hangs = GoalVerdicts(outcome, options, deadline, ready, begun)
 
     def _update(self) -> None:
         search, hangs = self._search, self._hangs
@@ -241,6 +241,34 @@ class Deciding:
         stop = Stop(StopReason.SKIPPED) if is_skipped else INTERRUPTION
         self._own = search.with_scenarios(search.outcome if hangs is None else hangs.outcome(stop))
         self._result = (self._covering.added_to if self._covering else CheckResult.of)(self._own)
+
+    # --- after a search that a limit has stopped ---
+
+    def may_finish_covering(self) -> bool:
+        """Return true if the covering search may still decide an unfinished check."""
+        return self._covering is not None and self._covering.can_finish(self._own)
+
+    def finish_covering(self) -> None:
+        """Let the covering search go on alone."""
+        self._finish("covering", CoveringTurns.finish)
+
+    def may_finish_bounded(self) -> bool:
+        """Return true if only the search for bounded liveness has yet to decide such a check."""
+        return self._covering is not None and self._covering.can_finish_bounded(self._own)
+
+    def finish_bounded(self) -> None:
+        """Let that go on alone."""
+        self._finish("liveness", CoveringTurns.finish_bounded)
+
+    def _finish(self, what: str, finish: Callable[[CoveringTurns, Control], None]) -> None:
+        assert self._covering is not None
+        limits = self._options.limits
+        seconds = limits.seconds and allowance_after(self._own, limits).seconds
+        control = self._limit_time(f"({what})", seconds).child().part(seconds=seconds)
+        with self._monitor.guard_optional(f"{what} search of {self._label}"):
+            finish(self._covering, control)
+        self._begin_hangs(control.deadline)
+        self._update()
 
     # --- hangs that a limit hides, or may have caused ---
 
@@ -314,20 +342,6 @@ class Deciding:
             self._update()
 
     # --- the phases with a time limit of their own ---
-
-    def may_finish_covering(self) -> bool:
-        """Return true if the covering search may still decide an unfinished check."""
-        return self._covering is not None and self._covering.can_finish(self._own)
-
-    def finish_covering(self) -> None:
-        """Let the covering search go on alone."""
-        assert self._covering is not None
-        limits = self._options.limits
-        seconds = limits.seconds and allowance_after(self._own, limits).seconds
-        control = self._limit_time("(covering)", seconds)
-        with self._monitor.guard_optional(f"covering search of {self._label}"):
-            self._covering.finish(control.child().part(seconds=seconds))
-        self._result = self._covering.added_to(self._own)
 
     def has_faults_in_doubt(self) -> bool:
         """Return true if a limit may keep every run from using up a fault's budget."""

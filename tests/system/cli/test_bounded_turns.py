@@ -76,7 +76,7 @@ def said(text: str, *options: str) -> tuple[int, dict[str, Any]]:
 
 
 def decided_by(report: dict[str, Any], phase: str) -> list[str]:
-    return next(done["decided"] for done in report["phases"] if done["name"] == phase)
+    return next(done["decided"] for done in report["stats"]["phases"] if done["name"] == phase)
 
 
 def test_the_two_searches_pass_a_check_that_its_own_search_cannot_finish() -> None:
@@ -87,7 +87,7 @@ def test_the_two_searches_pass_a_check_that_its_own_search_cannot_finish() -> No
 
 def test_the_pass_waits_for_the_loops_and_the_random_runs() -> None:
     _, report = said(PUBLISH)
-    names = [done["name"] for done in report["phases"]]
+    names = [done["name"] for done in report["stats"]["phases"]]
     assert names.index("bounded liveness") < names.index("loops") < names.index("recovery runs")
     assert decided_by(report, "bounded liveness") == ["CatchUp holds"]
     assert decided_by(report, "covering search") == ["NeverAhead holds"]
@@ -113,7 +113,9 @@ def test_an_expected_hang_is_met() -> None:
 def test_an_expected_kind_of_hang_is_left_to_the_own_search() -> None:
     text = PUBLISH.replace("expect holds", "without skips\n  expect CatchUp livelocks")
     code, report = said(text, "--states", "300000")
-    assert code == 3 and "bounded liveness" not in [done["name"] for done in report["phases"]]
+    assert code == 3 and "bounded liveness" not in [
+        done["name"] for done in report["stats"]["phases"]
+    ]
 
 
 def test_a_run_that_waits_at_every_limit_is_named_as_the_obstacle() -> None:
@@ -151,4 +153,4 @@ action chatter(m in 1..40)
 """
     text = (CASES / f"{name}.model").read_text("utf-8")
     code, report = said(text.replace("\nfault fail_over", f"{noise}fault fail_over"))
-    assert code == 1 and "bounded liveness" in [done["name"] for done in report["phases"]]
+    assert code == 1 and "bounded liveness" in [done["name"] for done in report["stats"]["phases"]]
