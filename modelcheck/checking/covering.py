@@ -297,7 +297,7 @@ class CoveringTurns:
         """Return the result of the check, given the outcome of its own search."""
         if outcome.complete or not (self._search or self.bounded):
             return CheckResult.of(outcome)
-        own, concluded = self._results(), self._search and self._search.outcome
+        own, concluded = self._results(), self._search.outcome if self._search else None
         for result in (r for r in outcome.results if r.name in own and r.steps is not None):
             if own[result.name].steps is None and not (result.origin and result.origin.after):
                 raise EnginesDisagree(

@@ -15,7 +15,7 @@ from modelcheck.core.model.model import Check, Liveness, Model, fair_number
 from modelcheck.core.model.stuttering import counts_for_fairness
 from modelcheck.core.model.values import State
 from modelcheck.core.results.graph import NOT_TAKEN
-from modelcheck.core.results.lasso import FairInstance, Taken, fair_loop
+from modelcheck.core.results.lasso import FairInstance, Taken, Where, fair_loop
 from modelcheck.core.results.outcome import PropertyResult, Verdict
 from modelcheck.core.results.trace import Step, Trace
 from modelcheck.engines.native.bounded.claims import Claim
@@ -47,7 +47,7 @@ def lasso_in(
     """Return a run of `instance.searched` along a stem, and then round a fair loop in the part."""
     graph = _Part(instance.searched, part)
 
-    def in_part(holds: Goal) -> Goal:
+    def in_part(holds: Goal) -> Where:
         return lambda number: holds(part[number])
 
     conditions = (instance.claims.predicates[number] for number in claim.somewhere)
@@ -94,6 +94,8 @@ def _blocked(model: Model, lasso: PropertyResult) -> PropertyResult | None:
 
 
 def _result(claim: Claim, model: Model, lasso: Trace) -> PropertyResult:
+    goal = model.property(claim.name)
+    assert isinstance(goal, Liveness)
     # As for random runs, the verdict is `fails`: some other state may block the goal.
     return PropertyResult(
         claim.name,
@@ -101,7 +103,7 @@ def _result(claim: Claim, model: Model, lasso: Trace) -> PropertyResult:
         Verdict.FAILS,
         steps=len(lasso.steps) - lasso.loops,
         trace=lasso,
-        part=model.property(claim.name).obligations[claim.bound.line],
+        part=goal.obligations[claim.bound.line],
         binding=claim.bound.binding,
         shortest=False,
         covered_model=model,

@@ -140,7 +140,7 @@ def _with_constants_of[T](raised: T, original: T, subject: str, *, may_differ: b
     def of_parts(high: Any, low: Any) -> Any:
         key = id(high), id(low)
         if key not in done:
-            names = field_names(type(high))
+            names = field_names(high.__class__)
             done[key] = evolve(high, **{n: of(getattr(high, n), getattr(low, n)) for n in names})
         return done[key]
 

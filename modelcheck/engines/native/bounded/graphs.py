@@ -117,7 +117,7 @@ class Graphs:
         return program
 
     def _fill(self, field: str, words: Sequence[int]) -> None:
-        self.c.allocate(field, len(words))[:] = words
+        self.c.allocate(field, len(words))[:] = [*words]
 
     def _describe_states(self) -> None:
         c, layout = self.c, self._layout
