@@ -79,8 +79,11 @@ def test_the_examples_of_a_chapter_are_accepted_and_come_out_as_expected(
 
 
 def outcome_of(check: Check) -> modelcheck.Outcome:
-    """Search a check, or make its random runs if it asks for them."""
-    return decide(check, CheckOptions()) if sampling_of(check.expectations) else plain_search(check)
+    """Search a check. Random runs, and finite faults with limits, need all phases of `decide`."""
+    has_finite_faults = any(action.is_finite for action in check.model.actions)
+    if sampling_of(check.expectations) or (has_finite_faults and check.model.limits):
+        return decide(check, CheckOptions(tries_neighbours=False, vacuity="off"))
+    return plain_search(check)
 
 
 def checked(chapter: Chapter, tmp_path: Path) -> list[modelcheck.Outcome]:

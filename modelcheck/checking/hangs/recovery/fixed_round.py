@@ -10,13 +10,18 @@ from typing import NamedTuple
 
 from attrs import evolve
 
-from modelcheck.checking.hangs.recovery.rooms import rooms
-from modelcheck.checking.hangs.recovery.runs import reads_parameters, with_recovery
+from modelcheck.checking.hangs.recovery.runs import with_recovery
 from modelcheck.core.model.model import Check, ExpectHolds, Model
 from modelcheck.core.model.terms import Truth
 from modelcheck.core.results.expectations import with_results
 from modelcheck.core.results.outcome import PropertyResult, Verdict
-from modelcheck.core.results.reasons import NotInRuns, Reason, RecoveryUntested, Stopped
+from modelcheck.core.results.reasons import (
+    NotInRuns,
+    NotRecovered,
+    Reason,
+    RecoveryUntested,
+    Stopped,
+)
 from modelcheck.core.results.sample import SimulationResult
 from modelcheck.engines.native.budget import OutOfMemory
 from modelcheck.engines.native.layout import Unsupported
@@ -48,10 +53,6 @@ def tested_recovery(
     check: Check, names: Sequence[str], options: SearchOptions, deadline: Deadline
 ) -> Iterator[Tested]:
     """Yield what the runs show of each of these liveness properties."""
-    if (room := next(rooms(check), None)) is not None and room.computes:
-        # No runs could show recovery, and states that grow with the parameter make them very slow.
-        yield from (_open(name, reads_parameters(room)) for name in names)
-        return
     left = list(names)
     while left:
         try:
@@ -66,8 +67,12 @@ def tested_recovery(
             return
         # A hang ends the runs, so the other goals need runs of their own.
         results = [simulated.outcome[name] for name in left]
-        done = [result for result in results if result.verdict is not Verdict.UNDECIDED] or results
-        for result in done:
+        has_hung = (
+            result
+            for result in results
+            if result.verdict is not Verdict.UNDECIDED or isinstance(result.reason, NotRecovered)
+        )
+        for result in list(has_hung) or results:
             left.remove(result.name)
             yield _tested(result, simulated)
 
@@ -89,7 +94,7 @@ def _simulated(
         for result in first.outcome.results
     )
     first = evolve(first, outcome=with_results(first.outcome, results))
-    return with_recovery(narrowed, first, runs, deadline, cache=options.cache)
+    return with_recovery(narrowed, first, runs, deadline, cache=options.cache, is_searched=True)
 
 
 def _tested(result: PropertyResult, simulated: SimulationResult) -> Tested:

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import suppress
-from typing import NamedTuple
+from functools import partial
+from typing import NamedTuple, TypeGuard
 
 from modelcheck.checking.hangs.loops.raised import raised, relaxing_parameters
 from modelcheck.core.model.capacities import AMPLE
@@ -21,6 +22,9 @@ SMALL_ROOM = 64
 """What is added to a bound on which the size of a state, or a domain, depends."""
 
 _SMALL_STORM = 100
+
+_TIGHT_ROOM = 8
+_TIGHT_STORM = 50
 
 _FURTHER = 8
 """The factor for such bounds in the second room."""
@@ -47,27 +51,44 @@ class Room(NamedTuple):
 
 def rooms(check: Check) -> Iterator[Room]:
     """Yield ever larger rooms; none if no parameter raises a limit."""
-    if not isinstance(check, LoadedCheck) or (settings := check.settings) is None:
+    if not _can_raise(check):
         return
-    if not (values := relaxing_parameters(check)):
-        return
-    changed = raised(check).changed
-    is_design, computes = not changed, bool(changed - _ends_of_ranges(check.model))
-
-    def room(factor: int, storm: int | None) -> Room:
-        higher = {name: factor * (2 * abs(value) + SMALL_ROOM) for name, value in values.items()}
-        instance = check.file.instance(check.name, settings | Settings({**higher}))
-        return Room(instance, tuple(values), storm, is_design, computes)
-
+    room = partial(_room, check, SMALL_ROOM)
     # An axiom may forbid a room, or its states may be too wide.
     with suppress(SpecError, Unsupported):
         further = room(_FURTHER, _SMALL_STORM)
-        if is_design and _words(further) < 1.5 * _words(room(1, _SMALL_STORM)) + 2:
+        if further.is_design and _words(further) < 1.5 * _words(room(1, _SMALL_STORM)) + 2:
             yield room(_LARGE_ROOM, None)
             return
     for factor in (1, _FURTHER):
         with suppress(SpecError):
             yield room(factor, _SMALL_STORM)
+
+
+def tight_room(check: Check) -> Room | None:
+    """Return a room below all `rooms`, if the design ranges over a raised parameter or reads it.
+
+    Its steps and its code then grow with a power of that parameter, and runs can take minutes.
+    """
+    if _can_raise(check) and raised(check).changed:
+        with suppress(SpecError):
+            return _room(check, _TIGHT_ROOM, 1, _TIGHT_STORM)
+    return None
+
+
+def _can_raise(check: Check) -> TypeGuard[LoadedCheck]:
+    if not isinstance(check, LoadedCheck) or check.settings is None:
+        return False
+    return bool(relaxing_parameters(check))
+
+
+def _room(check: LoadedCheck, added: int, factor: int, storm: int | None) -> Room:
+    assert check.settings is not None
+    values, changed = relaxing_parameters(check), raised(check).changed
+    higher = {name: factor * (2 * abs(value) + added) for name, value in values.items()}
+    instance = check.file.instance(check.name, check.settings | Settings({**higher}))
+    computes = bool(changed - _ends_of_ranges(check.model))
+    return Room(instance, tuple(values), storm, not changed, computes)
 
 
 def _ends_of_ranges(model: Model) -> set[Span | None]:

@@ -5,7 +5,7 @@ The first row that applies gives it:
     a run closes a fair loop of the design                          violated
     the steps of a run repeat, and `loops/` proves that they go on  violated
     a run has missed the goal                                       undecided, with its storm
-    the design computes with a parameter that the room has raised   undecided
+    the design computes with a parameter that the room has raised   undecided, unless searched
     a limit has cut a run short, also in the largest room           undecided
     otherwise                                                       no failure in the runs
 """
@@ -20,7 +20,7 @@ from pathlib import Path
 from attrs import evolve
 
 from modelcheck.checking.hangs.recovery.misses import of_lasso, of_misses
-from modelcheck.checking.hangs.recovery.rooms import Room, rooms
+from modelcheck.checking.hangs.recovery.rooms import Room, rooms, tight_room
 from modelcheck.core.model.model import ERROR_KINDS, Check, ExpectProperty, Liveness, Model
 from modelcheck.core.model.terms import Truth
 from modelcheck.core.results.expectations import matters, with_results
@@ -67,10 +67,15 @@ def with_recovery(
     progress: Progress | None = None,
     cache: Path | None = None,
     finish: Callable[[Sampler], None] = _to_the_end,
+    *,
+    is_searched: bool = False,
 ) -> SimulationResult:
     """Make as many runs again, for the goals that the `first`, ordinary ones have not refuted.
 
-    finish  advances a sampler until it is finished, or raises OutOfTime
+    finish       advances a sampler until it is finished, or raises OutOfTime
+    is_searched  true if the check has been searched, and has no hang that relies on no limit. A
+                 tight room may then do. So may one that `computes`: a hang that the design's own
+                 value causes, as by too few tries, would have been found
     """
     outcome = first.outcome
     names = [name for name in tested_goals(check) if isinstance(outcome[name].reason, NotInRuns)]
@@ -83,14 +88,13 @@ def with_recovery(
     calm = max(_LEAST_CALM, _CALM_PER_STEP * options.steps)
     # Without its limits, a storm can pile up far more messages than the check allows.
     options = evolve(options, runs=first.runs, calm=calm, widest=first.widest + _WIDER)
-    test = _Recovery(check, first, names, options, deadline, progress, finish).result
+    test = _Recovery(check, first, names, options, deadline, progress, finish, is_searched).result
     if cache is None or not isinstance(check, LoadedCheck):
         return test()
     # A model does not tell `MAX` from the value of `MAX`, and so does not determine its rooms.
     texts = [source.text for source in check.file.resolved.sources]
-    return cached_runs(
-        outcome.check, repr((evolve(options, seconds=None, threads=1), texts)), cache, test
-    )
+    key = repr((evolve(options, seconds=None, threads=1), texts, is_searched))
+    return cached_runs(outcome.check, key, cache, test)
 
 
 class _Recovery:
@@ -103,8 +107,10 @@ class _Recovery:
         deadline: Deadline,
         progress: Progress | None,
         finish: Callable[[Sampler], None],
+        is_searched: bool,
     ) -> None:
         self._finish = finish
+        self._is_searched = is_searched
         self._check = check
         self._first = first
         self._names = names
@@ -137,6 +143,14 @@ class _Recovery:
 
     def _in_best_room(self) -> tuple[Room, Sampler]:
         """Make the runs in the first room that cuts none short, or else in the last that works."""
+        if self._is_searched and (room := tight_room(self._check)) is not None:
+            with suppress(SpecError, Unsupported):
+                sampler = self._simulated(room)
+                simulation = sampler.simulation
+                # A run may miss its goal only because the room is tight, so a larger one decides.
+                is_short = simulation.misses or simulation.tally().recoveries.cut
+                if simulation.is_over() or not (is_short or sampler.verdicts().violated):
+                    return room, sampler
         best = None
         for room in rooms(self._check):
             with suppress(SpecError, Unsupported):
@@ -187,6 +201,7 @@ class _Recovery:
             with stopping_when(self._deadline.is_over):
                 result = in_cancellable_thread(examine)
         elif isinstance(result.reason, NotInRuns):
+            room = room._replace(computes=room.computes and not self._is_searched)
             return evolve(own, reason=_untested(room, sampler) or own.reason)
         if (origin := result.origin) is None:
             return result
@@ -202,15 +217,10 @@ def _untested(room: Room, sampler: Sampler) -> RecoveryUntested | None:
     if simulation.end is not None:
         return RecoveryUntested("another goal has ended the runs")
     if room.computes:  # `when tries < MAX` would give the room more tries than the design has
-        return reads_parameters(room)
+        return RecoveryUntested(f"the design itself reads {listing(room.names, 'or')}")
     if cut := simulation.tally().recoveries.cut:
         return RecoveryUntested(f"a limit or a bound has cut {plural(cut, 'run')} short")
     return None
-
-
-def reads_parameters(room: Room) -> RecoveryUntested:
-    """Return the reason for a room that `computes`."""
-    return RecoveryUntested(f"the design itself reads {listing(room.names, 'or')}")
 
 
 def _stopped(result: SimulationResult, stop: Stop) -> SimulationResult:
