@@ -215,8 +215,11 @@ class GoalVerdicts(HangProofs):
         attempt = searched.within_limits
         attempt = attempt and evolve(attempt, recovered=tested.recovered)
         claim = self._claims.get(searched.name)
+        known = evolve(
+            claim or searched, without_limits=searched.without_limits, within_limits=attempt
+        )
         if claim is not None and not isinstance(reason, Stopped | NotRecovered):
-            return evolve(claim, without_limits=searched.without_limits, within_limits=attempt)
+            return known
         if isinstance(reason, NotInRuns):
-            return evolve(searched, verdict=Verdict.SAMPLED, within_limits=attempt)
-        return undecided(searched, reason) if searched.verdict is Verdict.HOLDS else searched
+            return evolve(known, verdict=Verdict.SAMPLED)
+        return undecided(known, reason)
