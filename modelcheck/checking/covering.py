@@ -120,7 +120,7 @@ class CoveringTurns:
     def _may_pass(self) -> bool:
         """Return false if the two searches will leave some liveness property open, or the rest."""
         wanted = set(filter(self._matters, whole_graph_properties(self._check.model)))
-        given_up = {*(self.bounded.search.results if self.bounded else ())} - {*self._bounded()}
+        given_up = {*(self.bounded.results if self.bounded else ())} - {*self._bounded()}
         is_safety_open = self._is_over and (self._search is None or self._search.outcome is None)
         return not wanted or (wanted <= {*self._goals} - given_up and not is_safety_open)
 
@@ -136,7 +136,7 @@ class CoveringTurns:
 
     def _works(self) -> tuple[int, int]:
         """Return the work so far of the covering search, and of that for bounded liveness."""
-        bounded = self.bounded.search.work if self.bounded else 0
+        bounded = self.bounded.work if self.bounded else 0
         return (self._search.work if self._search else 0), bounded
 
     def _has_open_goals(self) -> bool:
@@ -161,9 +161,7 @@ class CoveringTurns:
 
         def so_far() -> Snapshot:
             seconds = time.monotonic() - began
-            return evolve(
-                NOTHING, distinct=bounded.search.nodes, seconds=seconds, checking="messages"
-            )
+            return evolve(NOTHING, distinct=bounded.nodes, seconds=seconds, checking="messages")
 
         def goes_on() -> bool:
             control.report(so_far)
@@ -281,7 +279,7 @@ class CoveringTurns:
         self.take_bounded_turn(control)
 
     def bounded_passes(self, outcome: Outcome) -> dict[str, PropertyResult]:
-        """Return the bounded claims, if they are all that an unfinished search still lacks.
+        """Return the goals without a hang, if they are all that an unfinished search still lacks.
 
         They count only after the phases about hangs, which begin with `added_to(outcome, these)`.
         """
@@ -356,7 +354,7 @@ class CoveringTurns:
 
     def _bounded(self) -> dict[str, PropertyResult]:
         """Return the violations and the bounded claims that the search for them has found."""
-        results = self.bounded.search.results.items() if self.bounded else ()
+        results = self.bounded.results.items() if self.bounded else ()
         return {name: found for name, found in results if isinstance(found, PropertyResult)}
 
     @cached_property

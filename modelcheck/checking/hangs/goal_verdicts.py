@@ -57,7 +57,7 @@ if TYPE_CHECKING:
 class GoalVerdicts(HangProofs):
     """Applies the table: `bound` comes before `seek_loops`, and `test_recovery` after it.
 
-    ready  by name, the bounded claims that were established beside an unfinished search. They
+    ready  by name, the results that hold after `BoundedTurns` beside an unfinished search. They
            replace those of the outcome, which must be complete and count the limits it has reached
     begun  a search for bounded liveness that has taken turns with the check's own, and may go on
     """
@@ -72,9 +72,15 @@ class GoalVerdicts(HangProofs):
     ) -> None:
         self._begun = begun
         ready = ready or {}
+        if not outcome.reached_limits:  # then the runs within the limits are all the runs
+            ready = {
+                n: evolve(r, within_limits=None, is_pending_at_limit=False)
+                for n, r in ready.items()
+            }
         if ready:
             outcome = with_results(outcome, tuple(ready.get(r.name, r) for r in outcome.results))
-        super().__init__(outcome, options, deadline, unsearched=ready)
+        claimed = {name for name, result in ready.items() if result.within_limits is None}
+        super().__init__(outcome, options, deadline, unsearched=claimed)
         self._claims: dict[str, PropertyResult] = {}
         """The results of the goals with a bounded claim, for when nothing stands against it."""
         self._attempts: dict[str, WithinLimits] = {}
@@ -82,7 +88,10 @@ class GoalVerdicts(HangProofs):
         """The goals of which the bounded search has left a fair cycle."""
         self._untested: list[str] = []
         for name in self._open.keys() & ready.keys():
-            self._note_claim(ready[name])
+            if (attempt := ready[name].within_limits) is None:
+                self._note_claim(ready[name])
+            else:
+                self._attempts[name] = evolve(attempt, parameters=self._parameters)
 
     @override
     def _unfinished(self) -> list[str]:

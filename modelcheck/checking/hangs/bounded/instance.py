@@ -13,6 +13,7 @@ from modelcheck.checking.hangs.unlimited import without_idle_updates
 from modelcheck.core.analysis.bounded.higher_limits import (
     NotApplicable,
     with_beyond,
+    with_limits_as_guards,
     with_original_goals,
 )
 from modelcheck.core.analysis.bounded.messages import NeedsExactValue, Separated, plain_losses
@@ -72,17 +73,20 @@ def instance_of(
     least: Mapping[Inferred, int],
     excluded: Collection[int],
     lines: Mapping[str, Obligation] | None = None,
+    *,
+    stops_at_limits: bool = False,
 ) -> Instance:
     """Build an instance for the goals of these names. Raises NotApplicable and SpecError.
 
     least     the sizes that some inferred bounds must have
     excluded  the positions of the sets that must stay in the state
     lines     if given, lines of `Instance.high` to examine by these names, in place of the goals
+    stops_at_limits  whether the limits stay as they are, and disable steps as in the plain search
     """
     if check.model.history is not None or check.model.constraint is not None:
         raise NotApplicable("the check has a constraint, or a history of operations")
     for raised_by in RAISED_BY:
-        raised, higher = _raised(check, raised_by)
+        raised, higher = ({}, check) if stops_at_limits else _raised(check, raised_by)
         high, sizes = _sized(higher, least)
         bits = {v.position: _bits_of(v.whole_type) for v in sets_of_messages(high)}
         if not raised or sum(n for n in bits.values() if n <= _MOST_BITS << 3) <= _NARROW_BITS:
@@ -93,6 +97,7 @@ def instance_of(
         high, sizes = _sized(higher, {**least, **_capacities(high, sets)})
         low = _sized(check, sizes)[0] if raised else high
         high = with_original_goals(high, low, names)
+        high = with_limits_as_guards(high) if stops_at_limits else high
         if lines is not None:
             high = evolve(high, properties=tuple(Liveness(n, (o,)) for n, o in lines.items()))
         ghosts = {variable.position for variable in high.variables if variable.ghost}

@@ -71,6 +71,7 @@ class BoundedSearch:
 
     results  those so far. A PropertyResult is a violation, or holds within the limits
     lines    if given, only a fair loop is sought for each of them, and it then gets a result
+    stops_at_limits  if true, `holds` is only what the plain search would say: see `instance_of`
     """
 
     def __init__(
@@ -79,7 +80,10 @@ class BoundedSearch:
         names: Sequence[str],
         options: SearchOptions,
         lines: Mapping[str, Obligation] | None = None,
+        *,
+        stops_at_limits: bool = False,
     ) -> None:
+        self._stops_at_limits = stops_at_limits
         self.results: dict[str, PropertyResult | NotBounded] = {}
         self._check = check
         self._names = names
@@ -138,9 +142,8 @@ class BoundedSearch:
 
     def _build(self) -> None:
         options = self._options
-        self._instance = own = instance_of(
-            self._check, self._names, self._sizes, self._excluded, self._lines
-        )
+        wanted = self._check, self._names, self._sizes, self._excluded, self._lines
+        self._instance = own = instance_of(*wanted, stops_at_limits=self._stops_at_limits)
         symmetry = small_part_of(symmetry_of(own.searched)) if options.symmetry else NO_SYMMETRY
         parts = own.marking, own.separated, own.claims, own.losses, own.initial
         self._current = Graphs(*parts, symmetry, options.limits.memory, options.tuning)
@@ -356,7 +359,13 @@ class BoundedSearch:
     ) -> _Work[bool | None]:
         """Return whether a fair run meets the assumption and the premise; None if none is found."""
         wanted = line.unless_triggered if line.has_assumed_premise else line.unless_vacuous
-        search = BoundedSearch(self._check, [name], self._options, {name: wanted})
+        search = BoundedSearch(
+            self._check,
+            [name],
+            self._options,
+            {name: wanted},
+            stops_at_limits=self._stops_at_limits,
+        )
         before = self._earlier_work
         for _ in search.slices():
             self._earlier_work = before + search.work

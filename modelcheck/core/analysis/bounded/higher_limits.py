@@ -52,6 +52,16 @@ def with_original_goals(high: Model, low: Model, names: Iterable[str]) -> Model:
     return evolve(high, properties=tuple(goals), stops=core.Truth(True), scenarios=())
 
 
+def with_limits_as_guards(model: Model) -> Model:
+    """Turn each `limit` into a `when`. No run of the result is beyond a limit, or cut by one."""
+
+    def plain(line: Statement) -> Statement:
+        return evolve(line, limit=None) if isinstance(line, Guard) else line
+
+    actions = (evolve(action, body=tuple(map(plain, action.body))) for action in model.actions)
+    return evolve(model, actions=tuple(actions))
+
+
 def with_beyond(high: Model, low: Model) -> Model:
     """Add the ghost `beyond` as the last variable, and let it end the finite faults."""
     beyond = Variable("beyond", Owner(".limits", "single"), BOOL, len(high.variables), ghost=True)
