@@ -131,8 +131,11 @@ def _leaves_liveness_open(outcome: Outcome) -> bool:
 
 def _recovery_check(check: Check, untestable: Sequence[str]) -> list[str]:
     """Return the help with a check whose runs test recovery at this size."""
-    # More members often need more faults to hang, and runs can afford any number.
-    finite = {action.name: FINITE for action in check.model.actions if action.at_most}
+    # More members often need more faults to hang, and runs can afford any number. But beside a
+    # finite fault, a budget is no concession to the search: the design needs it.
+    actions = check.model.actions
+    is_deliberate = any(action.is_finite for action in actions)
+    finite = {action.name: FINITE for action in actions if action.at_most and not is_deliberate}
     # A `faults` line replaces the inherited one, so it must repeat the other budgets.
     faults = (check.model.settings | Settings(budgets=finite)).phrases().get("faults")
     body = [

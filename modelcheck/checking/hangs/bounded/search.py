@@ -32,7 +32,7 @@ _SLICE = 2_000_000
 """In word steps, between two progress reports."""
 
 _FIRST_LOOK = 2_000
-_LAST_LOOK = 50_000
+_LAST_LOOK = 200_000
 """An unfinished graph of bounds is examined for a hang at this size, and at each fourfold one."""
 
 FEW_STATES = 1 << 13
@@ -184,8 +184,8 @@ class BoundedSearch:
                 raise NotApplicable("the search for bounded liveness needs more than `--states`")
             if graphs.size(Graph.BOUNDS) >= next_look:
                 next_look = 4 * next_look if 4 * next_look < _LAST_LOOK else NO_LIMIT
-                if (yield from self._examined(Graph.BOUNDS)):
-                    yield from self._seek_hang(FEW_STATES)
+                if (yield from self._examined(Graph.BOUNDS, refines=True)):
+                    yield from self._seek_hang(min(max(next_look, FEW_STATES), MANY_STATES))
                 if self._open != open_:
                     return
             yield

@@ -47,6 +47,13 @@ class Messages(Numbering):
         self._output_of_bit = c.allocate("output_of_bit", WORD * states.words)
         self._bit_of_input = c.allocate("bit_of_input", 3 * MOST_ELEMENTS)
 
+    @property
+    def possible(self) -> int:
+        """The number of elements that the types allow."""
+        return sum(
+            s.bits.bit_count() for (role, _), s in self._sets.items() if role is Role.OFFERED
+        )
+
     def at_bit(self, bit: int) -> Item:
         """Return the element for which a bit of a state stands."""
         (_, slot), stored = next(pair for pair in self._sets.items() if pair[1].bits >> bit & 1)

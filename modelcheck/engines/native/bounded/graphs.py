@@ -151,7 +151,9 @@ class Graphs:
 
     def _widen_masks(self) -> None:
         if (needed := -(-len(self._messages.items) // WORD)) > self.c.mask_words:
-            self.c.mask_words = min(max(needed, 2 * self.c.mask_words), C.MOST_MASK_WORDS)
+            # The last messages occur late, when beginning again costs most.
+            most = min(-(-self._messages.possible // WORD), C.MOST_MASK_WORDS)
+            self.c.mask_words = min(max(needed, 4 * self.c.mask_words), most)
             raise MasksWidened
 
     def _call(self, name: str, *arguments: int) -> int:
