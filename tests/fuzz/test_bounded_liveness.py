@@ -86,7 +86,11 @@ def examine(seed: int) -> Counter[str]:
         with rules_alone():
             by_rules = results_of(check)
         for name, result in results_of(check).items():
-            truth, answer, alone = truth_of(twin, name), answer_of(result), answer_of(by_rules[name])
+            truth, answer, alone = (
+                truth_of(twin, name),
+                answer_of(result),
+                answer_of(by_rules[name]),
+            )
             assert answer not in WRONG[truth], f"{name} is {truth}, but {answer}"
             assert alone not in WRONG[truth], f"{name} is {truth}, but by the rules {alone}"
             if "limit" not in design.features and getattr(result, "verdict", 0) is Verdict.BLOCKS:
@@ -126,6 +130,7 @@ def test_designs_with_each_feature_get_both_verdicts() -> None:
     assert [name for name in features if counts[f"both verdicts with {name}"] < 3] == []
 
 
+@pytest.mark.nightly
 def test_new_random_designs_get_the_results_of_their_twins(new_seeds: Iterable[int]) -> None:
     examine_all(new_seeds)
 
@@ -140,7 +145,11 @@ def main(first: int, count: int) -> int:
             tally["designs with a wrong result"] += 1
     for kind, number in sorted(tally.items()):
         print(f"{number:6} {kind}")
-    for truth, answer in (("live", "passes"), ("live", "passes by the rules"), ("violated", "fails")):
+    for truth, answer in (
+        ("live", "passes"),
+        ("live", "passes by the rules"),
+        ("violated", "fails"),
+    ):
         share = tally[f"{truth} and {answer}"] / max(1, tally[truth])
         print(f"{share:6.1%} of the {truth} goals: {answer}")
     return bool(tally["designs with a wrong result"])
