@@ -6,6 +6,7 @@ the numbers of states are those of a run.
 
 from __future__ import annotations
 
+import re
 import tomllib
 from collections.abc import Iterable
 from functools import cache
@@ -77,11 +78,15 @@ def shipped_protocol(file: str) -> File:
     return loader.load_file(shipped.shown(PROTOCOLS / f"{file}.model"))
 
 
+BOUNDED = {("consensus/raft_lossy_election", "correct"), ("fencing/stable_leader", "four_nodes")}
+"""The checks that hold by bounded liveness, which a single search does not decide."""
+
+
 @cache
 def outcome(file: str, check: str) -> Outcome:
     """What comes of a check as the file has it."""
     instance = shipped_protocol(file)[check]
-    if sampling_of(instance.expectations):
+    if sampling_of(instance.expectations) or (file, check) in BOUNDED:
         return decide(instance, CheckOptions())
     return plain_search(instance)
 
@@ -111,7 +116,7 @@ def _row(claim: Claim, outcome: Outcome) -> str:
     """A line of the table."""
     name = f"[{claim.mechanism}]({claim.source})" if claim.source else claim.mechanism
     shown = linked(f"`{claim.check}`", claim.file, claim.check)
-    states = counts(outcome).split(", ")[0].replace(" states", "")
+    states = re.split(", (?!`)", counts(outcome))[0].replace(" states", "")
     cells = [name, claim.claim, shown, said(outcome), states]
     return f"| {' | '.join(cells)} |"
 
