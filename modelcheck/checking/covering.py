@@ -1,4 +1,4 @@
-"""Gives the covering search its turns beside a check's own search, and joins their results.
+"""Gives the covering search its turns beside a check's own search.
 
 The search for bounded liveness takes its turns here too. With both, a check of liveness can pass.
 
@@ -11,36 +11,33 @@ from __future__ import annotations
 
 import logging
 import time
-from collections.abc import Callable, Generator, Iterable, Mapping
+from collections.abc import Callable, Generator, Mapping
 from functools import cached_property
 from math import inf
 from typing import TYPE_CHECKING
 
 from attrs import evolve
 
-from modelcheck.checking.empty_check import no_step
-from modelcheck.checking.hangs.limit_marks import marked_goal
+from modelcheck.checking.covering_results import Findings, expects_count, is_open, joined
 from modelcheck.checking.options import CheckOptions
 from modelcheck.checking.too_large import has_memory_to_compile, is_left_open_by_limit
-from modelcheck.core.model.model import Check, ExpectCount, Liveness, has_only_scenarios
-from modelcheck.core.results.check_result import CheckResult, Covering
-from modelcheck.core.results.conclude import all_undecided, with_constraint_note
+from modelcheck.core.model.model import Check, Liveness, has_only_scenarios
+from modelcheck.core.results.check_result import CheckResult
+from modelcheck.core.results.conclude import all_undecided
 from modelcheck.core.results.control import ANY_VIOLATION, Control
 from modelcheck.core.results.disagreement import EnginesDisagree
 from modelcheck.core.results.expectations import (
+    expected_failures,
     expects_length,
     is_expected,
     is_listed,
     matters,
     should_hold,
-    with_results,
 )
-from modelcheck.core.results.notes import note
 from modelcheck.core.results.outcome import (
     VIOLATED,
     Outcome,
     PropertyResult,
-    Stats,
     Verdict,
     whole_graph_properties,
 )
@@ -65,8 +62,6 @@ _WORK_AT_EQUAL_SHARES = 6_000_000_000
 _SHARE_WITHOUT_A_PASS = 1 / 4
 _SHARE_PER_GROWTH = 5
 _LARGEST_SHARE = 8
-
-_NOT_SHORTEST = "the {} found `{}`; a shorter trace may exist"
 
 _log = logging.getLogger("modelcheck")
 
@@ -233,9 +228,11 @@ class CoveringTurns:
         known = (r for r in results.values() if r.shortest or not expects_length(check, r.name))
         settled = {*self._found_by_plain(), *(result.name for result in known)}
         names = (r.name for r in all_undecided(check.model, None) if self._matters(r.name))
-        return settled.issuperset(
-            names if ANY_VIOLATION in options.until else options.until or names
-        )
+        if settled.issuperset(names):
+            return True
+        # The phases about hangs follow only a whole pass, and may still find the wanted violation.
+        settled -= {name for name, r in self._bounded().items() if r.verdict is Verdict.HOLDS}
+        return bool(options.until) and settled.issuperset(options.until)
 
     def with_findings(self, so_far: Snapshot) -> Snapshot:
         """Add to a progress report of the check's own search what is known to hold."""
@@ -243,7 +240,9 @@ class CoveringTurns:
             return so_far
         own = outcome.results[: len(self._check.model.properties)]
         holding = tuple(r.name for r in own if r.verdict is Verdict.HOLDS and r.kind != "reachable")
-        if outcome["deadlock"].verdict is not Verdict.HOLDS:
+        # Leaving a property out is no advice while it may pass, or if it is meant to fail.
+        is_early = self._has_open_goals() or bool(expected_failures(self._check.expectations))
+        if outcome["deadlock"].verdict is not Verdict.HOLDS or is_early:
             return evolve(so_far, decided=Decided(holding) if holding else None)
         goals = (name for name in so_far.goals if outcome[name].verdict is Verdict.UNDECIDED)
         only_open = (*whole_graph_properties(self._check.model), *goals)
@@ -255,10 +254,8 @@ class CoveringTurns:
     def can_finish(self, outcome: Outcome) -> bool:
         """Return true if a limit has stopped the check's own search, and this one may go on."""
         has_had_time = StopReason.SECONDS in outcome.stop_reasons and self._search is not None
-        is_open = is_left_open_by_limit(self.added_to(outcome)) and not (
-            self._is_over or has_had_time
-        )
-        return is_open and self._has_messages
+        is_left_open = is_left_open_by_limit(self.added_to(outcome))
+        return is_left_open and not (self._is_over or has_had_time) and self._has_messages
 
     def finish(self, control: Control) -> None:
         """Search alone, within the check's limits."""
@@ -295,42 +292,15 @@ class CoveringTurns:
         """Return the result of the check, given the outcome of its own search."""
         if outcome.complete or not (self._search or self.bounded):
             return CheckResult.of(outcome)
-        own, concluded = self._results(), self._search.outcome if self._search else None
-        for result in (r for r in outcome.results if r.name in own and r.steps is not None):
-            if own[result.name].steps is None and not (result.origin and result.origin.after):
-                raise EnginesDisagree(
-                    self._check, f"the covering search has missed `{result.name}`"
-                )
-        added = {r.name: own[r.name] for r in outcome.results if r.name in own and _is_open(r)}
-        if concluded is not None:
-            added = {name: marked_goal(concluded, result) for name, result in added.items()}
-        hangs = (r for r in self._bounded().values() if r.is_refuted)
-        added |= {r.name: r for r in hangs if not outcome[r.name].is_refuted} | {**claims}
-        results = tuple(added.get(result.name, result) for result in outcome.results)
-        notes = (
-            note("maybe-not-shortest", _NOT_SHORTEST.format(_finder(result), name), name)
-            for name, result in added.items()
-            if result.trace is not None and result.verdict in VIOLATED
+        search = self._search
+        findings = Findings(
+            self._results(),
+            search.outcome if search else None,
+            search.refusals if search else (),
+            {name: r for name, r in self._bounded().items() if r.is_refuted} | {**claims},
+            self.bounded.reasons if self.bounded else {},
         )
-        joined = evolve(outcome, results=results, warnings=(*outcome.warnings, *notes))
-        if concluded is not None:
-            # A pass must be whole, since only then are its faults and its vacuity examined.
-            is_whole = not (_has_count(self._check) or self._has_open(results))
-            joined = _with_counts(joined, concluded, is_whole=is_whole)
-        joined = with_results(joined, results)
-        if (nothing := no_step(joined)) is not None:
-            raise SpecError([nothing])
-        stats = None if concluded is None else concluded.stats
-        refusals = self._search.refusals if self._search else ()
-        covering = Covering(stats, refusals, tuple(added), outcome.stats.distinct)
-        if self.bounded is not None:
-            reasons = self.bounded.reasons.items()
-            open_goals = tuple((name, why) for name, why in reasons if _is_open(joined[name]))
-            covering = evolve(covering, open_goals=open_goals)
-        return evolve(CheckResult.of(joined), covering=covering)
-
-    def _has_open(self, results: Iterable[PropertyResult]) -> bool:
-        return any(_is_open(result) and self._matters(result.name) for result in results)
+        return joined(self._check, outcome, findings, self._matters)
 
     def _matters(self, name: str) -> bool:
         return name in self._unlisted or matters(self._check, name)
@@ -350,7 +320,7 @@ class CoveringTurns:
         if self._search is None:
             return {}
         results = self._search.outcome.results if self._search.outcome is not None else ()
-        return {r.name: r for r in results if not _is_open(r)} | self._search.found
+        return {r.name: r for r in results if not is_open(r)} | self._search.found
 
     def _bounded(self) -> dict[str, PropertyResult]:
         """Return the violations and the bounded claims that the search for them has found."""
@@ -373,10 +343,6 @@ def may_be_covered(check: Check, options: CheckOptions) -> bool:
     return is_usual and is_searched and not options.needs_real_states
 
 
-def _finder(result: PropertyResult) -> str:
-    return "search for bounded liveness" if result.kind == "liveness" else "covering search"
-
-
 def _bounded_goals(check: Check) -> list[str]:
     """Return the liveness properties of which any violation would settle the expectation."""
     names = (p.name for p in check.model.properties if isinstance(p, Liveness))
@@ -386,29 +352,4 @@ def _bounded_goals(check: Check) -> list[str]:
 
 def _needs_all_states(check: Check, options: CheckOptions) -> bool:
     """Return true if the check or an option asks for what only the check's own search can tell."""
-    return _has_count(check) or options.search.keep_going or options.grow is not None
-
-
-def _has_count(check: Check) -> bool:
-    return any(isinstance(expectation, ExpectCount) for expectation in check.expectations)
-
-
-def _is_open(result: PropertyResult) -> bool:
-    return result.verdict is Verdict.UNDECIDED
-
-
-def _with_counts(outcome: Outcome, concluded: Outcome, *, is_whole: bool) -> Outcome:
-    """Add the counts of a complete covering search, or if it decides all, put them in place."""
-    own, covered = outcome.stats, concluded.stats
-    if is_whole:
-        stats: Stats = evolve(covered, seconds=own.seconds, effort=own.effort)
-        whole = evolve(outcome, stats=stats, complete=True, limits=(), outside=concluded.outside)
-        return with_constraint_note(whole)
-    # What holds is qualified by all the limits and faults that any run meets.
-    counts = dict(own.enabled)
-    enabled = counts | {name: counts.get(name) or count for name, count in covered.enabled}
-    reached = own.at_limits or covered.at_limits
-    at_limits = tuple(
-        mine or theirs for mine, theirs in zip(reached, covered.at_limits, strict=True)
-    )
-    return evolve(outcome, stats=evolve(own, enabled=tuple(enabled.items()), at_limits=at_limits))
+    return expects_count(check) or options.search.keep_going or options.grow is not None

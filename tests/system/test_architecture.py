@@ -103,7 +103,7 @@ def test_only_known_modules_say_that_a_check_is_as_expected() -> None:
         "checking.hangs.hang_proofs",
         "checking.hangs.refined_goals",
         "checking.scenarios",
-        "checking.covering",
+        "checking.covering_results",
         "engines.search.covering.verdicts",
         # Random runs: those that a check asks for, and `simulate`
         "checking.sampled",

@@ -44,9 +44,6 @@ _MOST_ENLARGEMENTS = 3
 
 _UNDEFINED = "the goal may be undefined in some state"
 
-PASSES_ON_STATES = True
-"""Tests switch this off, since real states would hide the mistakes of the rules."""
-
 type _Work[T] = Generator[None, None, T]
 
 
@@ -249,7 +246,7 @@ class BoundedSearch:
             elif violated := (yield from self._examined(Graph.STATES)):
                 self._note_hang(next(set_bits(violated)))
                 return
-            elif is_whole and PASSES_ON_STATES:
+            elif is_whole:
                 cut = self._with(graphs.cut(Graph.STATES))
                 for name in (name for name in self._open if name not in cut):
                     yield from self._conclude(name, has_all_states=True)
