@@ -196,6 +196,14 @@ def no_proof_without_limits(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.fixture
+def no_bounded_liveness(monkeypatch: pytest.MonkeyPatch) -> None:
+    """A small design is treated like one that is too large for the search for bounded liveness."""
+    from modelcheck.checking.hangs.bounded.verdicts import BoundedTurns
+
+    monkeypatch.setattr(BoundedTurns, "take_turn", lambda *_: None)
+
+
+@pytest.fixture
 def project(pytester: pytest.Pytester, monkeypatch: pytest.MonkeyPatch) -> pytest.Pytester:
     """An empty project in which to run pytest, without the settings of the surrounding run."""
     for name in ("PYTEST_ADDOPTS", "PYTEST_XDIST_WORKER", "PYTEST_XDIST_WORKER_COUNT", "CI"):

@@ -290,9 +290,7 @@ def test_larger_instances_claim_no_more_than_their_search(checked):
 
 @pytest.mark.nightly
 def test_a_matrix_counts_a_sampled_cell_apart(here):
-    (here / "m.model").write_text(
-        CLOCK.replace("state\n", "axis FAST: bool = true\nstate\n", 1)
-    )
+    (here / "m.model").write_text(CLOCK.replace("state\n", "axis FAST: bool = true\nstate\n", 1))
     out = run("matrix", "./m.model").out
     assert "0 of 2 cells hold, 2 are sampled" in out
 

@@ -73,8 +73,15 @@ def test_a_correct_design_that_uses_up_every_limit_passes(name):
 
 def test_a_bound_in_an_initial_value_gives_no_loop_and_is_named():
     code, out = checked("bound_in_an_initial_value", "--engine", "reference")
-    assert code == 0 and "`source.total` starts at a value that depends on the bound" in out
-    assert "(line 9 of bound_in_an_initial_value.model)" in out
+    assert code == 0 and "is only sampled" in out
+    assert "since an initial value depends on the parameter of a limit" in out
+    out = checked("bound_in_an_initial_value", "--engine", "reference", "--format", "json")[1]
+    (goal,) = (
+        p for p in json.loads(out)["files"][0]["checks"][0]["properties"] if p["without_limits"]
+    )
+    unproved = goal["without_limits"]
+    assert "`source.total` starts at a value that depends on the bound" in unproved["reason"]
+    assert unproved["place"]["line"] == 9
 
 
 @pytest.mark.slow

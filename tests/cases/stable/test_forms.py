@@ -129,12 +129,13 @@ def test_any_finite_number_of_faults_is_claimed_only_with_the_proof_without_limi
     assert said(TERMS, "--faults", "crash=any")[0] == 1
     request.getfixturevalue("no_proof_without_limits")
     code, output = said(TERMS.replace("often\n", "often\n  limit node.term < MAX\n"))
-    assert code == 3 and "any finite number" not in output and "it stops `crash`, and" in output
+    assert code == 0 and "any finite number" not in output
+    assert "holds after any faults that end within the limit" in output
     ticks = "action tick\n  limit node.term < MAX\n  node.term += 1\nstops"
     code, output = said(
         TERMS.replace("  limit node.term < MAX\n  node.term += 1\n", "").replace("stops", ticks)
     )
-    assert code == 0 and "any finite number" not in output and "cut short" in output
+    assert code == 0 and "any finite number" not in output and "is only sampled" in output
 
 
 def test_a_step_that_only_the_proof_takes_is_not_called_disabled_everywhere():

@@ -25,7 +25,7 @@ from tests.searching import plain_search
 
 from .commands import model, said
 
-pytestmark = pytest.mark.usefixtures("here", "no_proof_without_limits")
+pytestmark = pytest.mark.usefixtures("here", "no_proof_without_limits", "no_bounded_liveness")
 both_engines = pytest.mark.parametrize("engine", ["reference", "native"])
 
 THREE_CRASHES = ("crash at most 1", "crash at most 3")
