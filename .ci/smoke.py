@@ -45,12 +45,12 @@ LEADER = ["fencing/fenced_leader", "reused_token"]
 
 # The arguments, the exit code, and a piece of the output.
 COMMANDS = [
-    (["check", "fencing/fenced_leader"], 0, "holds: 1,080 states"),
+    (["check", "fencing/fenced_leader"], 0, "holds exhaustively: 1,080 states"),
     (["check", MINE, "-D", "Node=6", "--symmetry", "off", "-j", "2"], 0, "1,000,000 states"),
     (["check", MINE, "-D", "Node=9", "--states", "100"], 3, "UNDECIDED"),
     (["check", "commit/two_phase", "never_recovers"], 0, "Decide blocks"),
     (["check", "registers/linear_reads", "deposed_leader"], 0, "as expected"),
-    (["check", MINE, "fencing/fenced_leader", "-j", "2"], 0, "2 passed, 2 failed as expected"),
+    (["check", MINE, "fencing/fenced_leader", "-j", "2"], 0, "1 passed, 1 sampled, 2 failed as expected"),
     (["check", "missing"], 2, "no-such-file"),
     (["trace", *LEADER, "--html", "run.html"], 0, "wrote run.html"),
     (["record", *LEADER], 0, "1 counterexample"),

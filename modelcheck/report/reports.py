@@ -84,7 +84,7 @@ class Report:
     pages        the data of an HTML page for each trace, see `frontends/browse/documents.py`
     notes        for the index of those pages, the lines of `result_notes`
     is_expected_failure  true for a check that has passed with a counterexample: XFAIL
-    is_sampled   true for a check that has passed on random runs: SAMPLED
+    is_sampled   true for a check that has passed, wholly or partly on random runs: SAMPLED
     run_key      the trace and excerpt that `details` begins with, without what names the check
     recap        the line that repeats a failure at the end of a run with several results
     """

@@ -7,7 +7,7 @@
 
 The status says whether a result is the expected one, as in a test runner. The verdict that follows
 it says what was found. XFAIL is how the text spells the PASS of a check that expects a failure,
-and SAMPLED that of a check whose random runs have found none.
+and SAMPLED that of a check whose random runs, for all or some of its properties, have found none.
 """
 
 from __future__ import annotations

@@ -157,7 +157,7 @@ SESSIONS = sessions()
 
 EXPENSIVE = re.compile(
     r"pipelines\.md|(pictures|ci|counterexamples|tla)\.md: build/|BALLOTS=5|epoch_log|pytest "
-    r"|terms\.model|kafka_transactions|check fencing/fenced_leader fenced$"
+    r"|terms\.model|kafka_transactions"
 )
 """The ids of the sessions that take more than two seconds."""
 

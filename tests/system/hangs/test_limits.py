@@ -38,7 +38,7 @@ AT_THE_LIMIT = "Finishes blocks after 6 steps at the limit `group.epoch < MAX`"
 @both_engines
 def test_a_correct_design_that_uses_up_its_limit_is_undecided(engine: str) -> None:
     code, output = said(model("failover", THREE_CRASHES), engine=engine)
-    assert code == 3 and output.startswith(f"UNDECIDED correct {AT_THE_LIMIT} step ")
+    assert code == 3 and output.startswith(f"UNDECIDED correct {AT_THE_LIMIT} help: to test ")
     assert "`elect` is stopped only by the limit `group.epoch < MAX` (`group.epoch` is 3)" in output
     assert "every counterexample relies on a limit" in output
     assert "it holds without limits: the proof needs more than its budget of work" in output
