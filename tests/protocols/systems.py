@@ -56,7 +56,8 @@ postponed forever. Each model says which part of its system takes these steps.
 *Checked* means that the search was exhaustive for the listed sizes, within the fault budgets and
 limits of the check. *Proved* means that the property holds for any value of the listed sizes, with
 the other parameters fixed as shown and under the listed assumptions. The header of each model says
-what it leaves out. See [what a verdict means](../explanation/guarantees.md).
+what it leaves out. Beyond a limit, `check` may only sample progress, and then says so.
+See [what a verdict means](../explanation/guarantees.md).
 
 *Evidence* says what connects the model to the system. *Tested* means that the model explains runs
 of that release with injected faults, which the repository keeps. An action that is *inferred* has
