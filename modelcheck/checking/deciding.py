@@ -233,7 +233,7 @@ class Deciding:
         # What is found without some phase must not be remembered.
         options = evolve(search.options, cache=None) if self._options.skipped else search.options
         begun = covering.bounded if covering else None
-        self._hangs = GoalVerdicts(outcome, options, deadline, ready, begun)
+        self._hangs = GoalVerdicts(self._check, outcome, options, deadline, ready, begun)
 
     def _update(self) -> None:
         search, hangs = self._search, self._hangs

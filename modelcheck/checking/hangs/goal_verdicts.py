@@ -28,10 +28,11 @@ from typing import TYPE_CHECKING, override
 
 from attrs import evolve
 
-from modelcheck.checking.hangs.hang_proofs import HangProofs, as_violation, undecided
+from modelcheck.checking.hangs.hang_proofs import HangProofs, as_violation, seeks_loop, undecided
 from modelcheck.checking.hangs.loops.found import FoundLoop
+from modelcheck.checking.hangs.runs_to_limits import covered_runs_to_limits
 from modelcheck.checking.hangs.shared_budget import SharedBudget
-from modelcheck.core.model.model import Liveness
+from modelcheck.core.model.model import Check, Liveness
 from modelcheck.core.model.open_model import limits_of
 from modelcheck.core.results.expectations import with_results
 from modelcheck.core.results.outcome import Outcome, PropertyResult, Verdict
@@ -43,11 +44,13 @@ from modelcheck.core.results.reasons import (
     RecoveryUntested,
     Stopped,
 )
+from modelcheck.core.results.trace import Trace
 from modelcheck.core.results.within_limits import WithinLimits
 from modelcheck.core.results.without_limits import WithoutLimits
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.language.loading.file import LoadedCheck
 from modelcheck.support.deadline import Deadline
+from modelcheck.support.limits import Stop
 
 if TYPE_CHECKING:
     from modelcheck.checking.hangs.bounded.verdicts import BoundedTurns
@@ -57,6 +60,7 @@ if TYPE_CHECKING:
 class GoalVerdicts(HangProofs):
     """Applies the table: `bound` comes before `seek_loops`, and `test_recovery` after it.
 
+    check  as it was given. That of the outcome has the inferred bounds at which its search ended
     ready  by name, the results that hold after `BoundedTurns` beside an unfinished search. They
            replace those of the outcome, which must be complete and count the limits it has reached
     begun  a search for bounded liveness that has taken turns with the check's own, and may go on
@@ -64,12 +68,14 @@ class GoalVerdicts(HangProofs):
 
     def __init__(
         self,
+        check: Check,
         outcome: Outcome,
         options: SearchOptions,
         deadline: Deadline,
         ready: Mapping[str, PropertyResult] | None = None,
         begun: BoundedTurns | None = None,
     ) -> None:
+        self._check = check
         self._begun = begun
         ready = ready or {}
         if not outcome.reached_limits:  # then the runs within the limits are all the runs
@@ -79,6 +85,7 @@ class GoalVerdicts(HangProofs):
             }
         if ready:
             outcome = with_results(outcome, tuple(ready.get(r.name, r) for r in outcome.results))
+        outcome = _without_unexamined(outcome, options)
         claimed = {name for name, result in ready.items() if result.within_limits is None}
         super().__init__(outcome, options, deadline, unsearched=claimed)
         self._claims: dict[str, PropertyResult] = {}
@@ -86,6 +93,7 @@ class GoalVerdicts(HangProofs):
         self._attempts: dict[str, WithinLimits] = {}
         self._cycles: set[str] = set()
         """The goals of which the bounded search has left a fair cycle."""
+        self._stops: dict[str, Stop] = {}
         self._untested: list[str] = []
         for name in self._open.keys() & ready.keys():
             if (attempt := ready[name].within_limits) is None:
@@ -110,7 +118,7 @@ class GoalVerdicts(HangProofs):
 
         turns, names = self._begun, self.unbounded_goals
         if turns is None or {*turns.names} != {*names}:
-            turns = BoundedTurns(self._searched.check, names, self._options)
+            turns = BoundedTurns(self._check, names, self._options)
         for name, found in turns.finish(self._deadline).items():
             searched = self._results[name]
             if not isinstance(found, NotBounded):
@@ -120,6 +128,10 @@ class GoalVerdicts(HangProofs):
                         self._seek_trap(name, SharedBudget())
                 else:
                     self._settle(found)
+            elif found.stop is not None and searched.verdict is Verdict.HOLDS:
+                # With more memory the check might fail, and a pass must not depend on the machine.
+                self._stops[name] = found.stop
+                self._attempts[name] = WithinLimits(found.why, parameters=self._parameters)
             elif not found.may_hang and self._never_waits_at_limit(searched):
                 self._note_claim(searched)
             else:
@@ -166,6 +178,13 @@ class GoalVerdicts(HangProofs):
     # --- the loops ---
 
     @override
+    def _runs_to_limits(self, name: str) -> list[Trace] | None:
+        if not self._searched.stats.covered:
+            return super()._runs_to_limits(name)
+        limits = self._searched.reached_limits
+        return covered_runs_to_limits(self._check, limits, name, self._options, self._deadline)
+
+    @override
     def _may_pass(self, name: str) -> bool:
         if not self._is_own(name):
             return False
@@ -186,6 +205,8 @@ class GoalVerdicts(HangProofs):
                 return loop if loop.is_refuted else evolve(loop, within_limits=attempt)
             found = self._unproved_of(name)
         result = evolve(result, without_limits=found, within_limits=attempt)
+        if name in self._stops:
+            return undecided(result, Stopped((self._stops[name],)))
         if self._may_pass(name) and not (found.is_unfinished if has_claim else found.may_fail):
             self._untested.append(name)
             return result
@@ -207,7 +228,7 @@ class GoalVerdicts(HangProofs):
         """Make the random runs for the goals that would pass, and give each its verdict."""
         from modelcheck.checking.hangs.recovery.fixed_round import tested_recovery  # loads LLVM
 
-        check, names = self._searched.check, list(self._untested)
+        check, names = self._check, list(self._untested)
         for tested in tested_recovery(check, names, self._options, self._deadline):
             name = tested.result.name
             self._results[name] = self._after_runs(self._results[name], tested)
@@ -232,3 +253,24 @@ class GoalVerdicts(HangProofs):
         if isinstance(reason, NotInRuns):
             return evolve(known, verdict=Verdict.SAMPLED)
         return undecided(known, reason)
+
+
+def _without_unexamined(outcome: Outcome, options: SearchOptions) -> Outcome:
+    """Leave a liveness property undecided if it holds within the limits, and gets no more work."""
+    if not (outcome.complete and outcome.reached_limits):
+        return outcome
+    why = (
+        "a runtime error hides some runs"
+        if outcome.has_runtime_error
+        else "the check does not ask about it"
+    )
+    reason = MayFailBeyond(tuple(outcome.reached_limits), why)
+    unexamined = {
+        r.name: undecided(r, reason)
+        for r in outcome.results
+        if r.kind == "liveness"
+        and r.verdict is Verdict.HOLDS
+        and not seeks_loop(outcome, r, options)
+    }
+    results = tuple(unexamined.get(result.name, result) for result in outcome.results)
+    return with_results(outcome, results) if unexamined else outcome

@@ -49,6 +49,7 @@ from modelcheck.core.results.beyond_limits import finite_faults_at_limit
 from modelcheck.core.results.expectations import matters, with_results
 from modelcheck.core.results.outcome import AtLimit, Coverage, Outcome, PropertyResult, Verdict
 from modelcheck.core.results.reasons import MayFailBeyond, Reason, Stopped, UndecidedReason
+from modelcheck.core.results.trace import Trace
 from modelcheck.core.results.without_limits import OUT_OF_WORK, WithoutLimits
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.reference.blocked import is_stuck
@@ -194,11 +195,14 @@ class HangProofs:
     def seek_loops(self) -> None:
         """Look for a loop or a sign of one, and give each open goal its verdict."""
         for name, beyond in list(self._open.items()):
-            runs = partial(runs_to_limits, self._outcome, name, self._options, self._deadline)
+            runs = partial(self._runs_to_limits, name)
             found = beyond.find_loop(
                 self._unproved_of(name), self._for_loops, runs, may_pass=self._may_pass(name)
             )
             self._settle(self._after_loops(self._results[name], found))
+
+    def _runs_to_limits(self, name: str) -> list[Trace] | None:
+        return runs_to_limits(self._outcome, name, self._options, self._deadline)
 
     def _unproved_of(self, name: str) -> WithoutLimits:
         return self._unproved.get(name, WithoutLimits("no proof was tried"))

@@ -27,6 +27,7 @@ from modelcheck.engines.native.symmetry import NO_SYMMETRY, symmetry_of
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.effort import count_one
+from modelcheck.support.limits import Stop, StopReason
 
 _SLICE = 2_000_000
 """In word steps, between two progress reports."""
@@ -52,11 +53,13 @@ class NotBounded(NamedTuple):
 
     may_hang  true if a fair cycle remains that is not known to be a violation
     run       the steps of a run that still waits at the higher limit, if one was found
+    stop      the limit on memory, states or time that has ended the search, if any
     """
 
     why: str
     may_hang: bool = False
     run: tuple[str, ...] = ()
+    stop: Stop | None = None
 
 
 class _Rebuild(Exception):
@@ -178,7 +181,9 @@ class BoundedSearch:
             if graphs.cut(Graph.BOUNDS):
                 break
             if graphs.size(Graph.BOUNDS) >= most:
-                raise NotApplicable("the search for bounded liveness needs more than `--states`")
+                why = "the search for bounded liveness needs more than `--states`"
+                self._give_up(open_, NotBounded(why, stop=Stop(StopReason.STATES, most)))
+                return
             if graphs.size(Graph.BOUNDS) >= next_look:
                 next_look = 4 * next_look if 4 * next_look < _LAST_LOOK else NO_LIMIT
                 if (yield from self._examined(Graph.BOUNDS, refines=True)):

@@ -12,9 +12,11 @@ from modelcheck.core.model.model import Check
 from modelcheck.core.results.outcome import PropertyResult, Verdict
 from modelcheck.core.results.within_limits import WithinLimits
 from modelcheck.engines.native.budget import Budget, OutOfMemory
+from modelcheck.engines.native.memory import available_memory
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.native.tier_up import stop_optimising
 from modelcheck.support.deadline import Deadline
+from modelcheck.support.limits import Stop, StopReason
 from modelcheck.support.stopping import OutOfTime, stopping_when
 from modelcheck.support.text import plural
 
@@ -70,9 +72,10 @@ class BoundedTurns:
                     if not goes_on():
                         return
         except OutOfTime:
-            self._give_up(f"was stopped after {plural(self.nodes, 'state')}")
+            self._give_up(f"was stopped after {plural(self.nodes, 'state')}", deadline.reason)
         except OutOfMemory, MemoryError:
-            self._give_up("needs more memory")
+            memory = self._options.limits.memory or available_memory()
+            self._give_up("needs more memory", Stop(StopReason.MEMORY, memory))
 
     def finish(self, deadline: Deadline) -> dict[str, PropertyResult | NotBounded]:
         """Go on with the first search for `WORK`, and return its result for each property."""
@@ -111,14 +114,16 @@ class BoundedTurns:
                 found = evolve(found, within_limits=within, is_pending_at_limit=True)
             self.results[name] = found
 
-    def _give_up(self, why: str) -> None:
+    def _give_up(self, why: str, stop: Stop | None = None) -> None:
         for name in self.names:
-            given_up = self._first.results.setdefault(name, NotBounded(f"{_SEARCH} {why}"))
+            given_up = self._first.results.setdefault(
+                name, NotBounded(f"{_SEARCH} {why}", stop=stop)
+            )
             self.results.setdefault(name, given_up)
 
 
 def _has_second_chance(result: PropertyResult | NotBounded) -> bool:
-    return isinstance(result, NotBounded) and not result.may_hang
+    return isinstance(result, NotBounded) and not (result.may_hang or result.stop)
 
 
 def bounded_verdicts(
