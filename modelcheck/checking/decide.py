@@ -151,7 +151,7 @@ PHASES = (
     Row(
         Phase.EXACT_GRAPH,
         "the search is complete and has reached a `limit`, and a goal is not refuted",
-        Deciding.has_goals_to_prove,
+        Deciding.has_open_goals,
         "`PROOF_WORK`, 2 to 10 seconds; it gives up once its graph grows too fast, and after a "
         "hang at a limit at the first sign of that. It keeps a loop that it meets for `loops`",
         Deciding.prove,

@@ -286,10 +286,6 @@ class Deciding:
         """Return true if some goal must still be examined in the design without limits."""
         return self._hangs is not None and self._hangs.has_open_goals
 
-    def has_goals_to_prove(self) -> bool:
-        """Return true if the plain search has left such a goal."""
-        return self._hangs is not None and self._hangs.has_goals_to_prove
-
     def prove(self) -> None:
         """Try to prove those goals."""
         self._examine(GoalVerdicts.prove)

@@ -23,7 +23,7 @@ repeats does not stand against it: most are due to messages that drain, which sh
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from typing import TYPE_CHECKING, override
 
 from attrs import evolve
@@ -50,6 +50,7 @@ from modelcheck.core.results.without_limits import WithoutLimits
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.language.loading.file import LoadedCheck
 from modelcheck.support.deadline import Deadline
+from modelcheck.support.diagnostics import listing
 from modelcheck.support.limits import Stop
 
 if TYPE_CHECKING:
@@ -250,9 +251,23 @@ class GoalVerdicts(HangProofs):
         )
         if claim is not None and not isinstance(reason, Stopped | NotRecovered):
             return known
+        if isinstance(reason, NotInRuns) and (fixed := self._fixed_limits(tested.raised)):
+            reason = RecoveryUntested(f"no parameter raises the limit {listing(fixed)} for them")
         if isinstance(reason, NotInRuns):
             return evolve(known, verdict=Verdict.SAMPLED)
         return undecided(known, reason)
+
+    def _fixed_limits(self, raised: Collection[str]) -> list[str]:
+        """Return the reached limits that have stopped the runs too, except of finite faults."""
+        check = self._check
+        lasting = (action for action in check.model.actions if not action.is_finite)
+        limits = {guard.limit for action in lasting for guard in limits_of(action)}
+        reached = [limit for limit in self._searched.reached_limits if limit in limits]
+        if not isinstance(check, LoadedCheck):
+            return reached
+        return [
+            limit for limit in reached if check.limit_parameters([limit]).keys().isdisjoint(raised)
+        ]
 
 
 def _without_unexamined(outcome: Outcome, options: SearchOptions) -> Outcome:

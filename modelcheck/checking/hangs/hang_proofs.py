@@ -78,7 +78,7 @@ def with_hang_proofs(
 class HangProofs:
     """Applies the table in steps, which `with_hang_proofs` lists. Any of them may be left out.
 
-    unsearched  the goals that a plain search has not decided. They get only the search for loops
+    unsearched  the goals that a plain search has not decided. No sign of a loop is known for them
     """
 
     def __init__(
@@ -88,7 +88,6 @@ class HangProofs:
         deadline: Deadline,
         unsearched: Container[str] = (),
     ) -> None:
-        self._unsearched = unsearched
         self._searched = outcome
         self._options = options
         self._deadline = deadline
@@ -133,11 +132,6 @@ class HangProofs:
         return list(self._open)
 
     @property
-    def has_goals_to_prove(self) -> bool:
-        """True if `prove` has work."""
-        return any(name not in self._unsearched for name in self._open)
-
-    @property
     def has_open_goals(self) -> bool:
         """True if `seek_loops` has work."""
         return bool(self._open)
@@ -154,7 +148,7 @@ class HangProofs:
 
     def prove(self, too_large: Container[str] = ()) -> None:
         """Try to prove each open goal, unless that is known to be in vain."""
-        for name in [name for name in self._open if name not in self._unsearched]:
+        for name in list(self._open):
             if name in too_large:
                 self._unproved[name] = OUT_OF_WORK
                 continue

@@ -297,7 +297,9 @@ class BoundedSearch:
         model = self._instance.searched
         failures = (step.failure for step in Semantics(model).successors(states[-1]))
         if (failure := next(filter(None, failures), None)) is None:
-            why = f"a run with no further finite fault still waits at {self._higher}"
+            has_faults = any(action.is_finite for action in model.actions)
+            run = "a run with no further finite fault" if has_faults else "a run"
+            why = f"{run} still waits at {self._higher}"
         elif failure.exceeds_inferred_bound:
             why = "a value keeps growing while the goal waits"
         else:

@@ -83,7 +83,6 @@ class BeyondLimits:
         is_searched: bool = True,
     ) -> None:
         self._is_brief = is_brief
-        self._is_searched = is_searched
         self._check = outcome.check
         self._name = result.name
         self._has_run = result.at_limit is not None
@@ -139,7 +138,7 @@ class BeyondLimits:
         if self._may_loop or examination.has_met_cycle:
             if (found := examination.find_loop(None if may_pass else budget)) is not None:
                 return found
-            is_large = unproved == OUT_OF_WORK or not self._is_searched
+            is_large = unproved == OUT_OF_WORK
             is_unseen = (self._holds or may_pass) and is_large and not self._is_brief
             runs = runs_to_limits() if is_unseen else ()
             if runs is None:  # with more memory the check might fail, so this is not stored

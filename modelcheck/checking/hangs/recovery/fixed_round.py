@@ -43,10 +43,12 @@ class Tested(NamedTuple):
 
     result     a violation, or else undecided. Its reason is `NotInRuns` only if the runs recovered
     recovered  the number of those runs
+    raised     the parameters that were higher for them
     """
 
     result: PropertyResult
     recovered: int = 0
+    raised: tuple[str, ...] = ()
 
 
 def tested_recovery(
@@ -111,7 +113,7 @@ def _tested(result: PropertyResult, simulated: SimulationResult) -> Tested:
         return _open(name, RecoveryUntested("random runs cannot test it here"))
     if name not in counts.goals:
         return _open(name, RecoveryUntested("no random run has had to meet its goal"))
-    return Tested(result, counts.recovered)
+    return Tested(result, counts.recovered, counts.raised)
 
 
 def _open(name: str, reason: Reason) -> Tested:
