@@ -42,7 +42,7 @@ TOPICS: Final = (
     Topic(
         "network",
         "How do I model a network that loses, duplicates and reorders?",
-        "lossy, loss, lose, lost, drop, duplicate, reorder, message, channel, udp",
+        "lossy, lossy network, loss, lose, lost, drop, duplicate, reorder, message, channel, udp",
     ),
     Topic("fifo", "How do I model a FIFO connection?", "order, queue, tcp"),
     Topic("partition", "How do I model a partition?", "network partition, split brain"),

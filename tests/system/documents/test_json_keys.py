@@ -44,7 +44,7 @@ SECTIONS = {
 
 NAMED_BY_THE_MODEL = {
     *("settings", "fault_budgets", "at_limits", "binding", "arguments", "state", "mapped"),
-    *("holds", "sizes", "initial", "fields", "cells", "named"),
+    *("holds", "sizes", "initial", "fields", "cells", "named", "parameters"),
 }
 """The objects whose keys are names from the model."""
 

@@ -151,6 +151,7 @@ def test_a_report_keeps_its_keys_and_meanings(
 ) -> None:
     if version in ("0.1.0", "0.2.0"):  # they have no such proof, which decides the check `short`
         request.getfixturevalue("no_proof_without_limits")
+        request.getfixturevalue("no_bounded_liveness")
     old = json.loads(Path(name).read_text("utf-8"))
     if name in REPORTS:
         new = json.loads(run(*REPORTS[name]).out)
