@@ -297,7 +297,7 @@ liveness P
 
 @pytest.mark.parametrize("engine", ENGINES)
 @pytest.mark.usefixtures("no_proof_without_limits")
-def test_a_pass_names_only_the_properties_that_were_pending_at_a_limit(engine: str) -> None:
+def test_only_a_goal_that_waits_at_a_limit_is_pending_there(engine: str) -> None:
     others = """
 liveness Begins
   eventually store.epoch > 0
@@ -310,9 +310,9 @@ liveness NotTriggeredThere
     why = "the proof needs more than its budget of work"
     assert outcome and file_notes([outcome]) == (
         "checked only within the limit `store.epoch < 6`",
-        f"`P` is not proved beyond the limit, since {why}; endless retries are not excluded",
-        f"`Begins` and `NotTriggeredThere` are not proved beyond the limit, since {why}",
+        f"`P`, `Begins` and `NotTriggeredThere` are not proved beyond the limit, since {why}",
     )
+    assert [result.name for result in outcome.results if result.is_pending_at_limit] == ["P"]
 
 
 @pytest.mark.parametrize("engine", ENGINES)
