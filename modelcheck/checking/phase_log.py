@@ -29,11 +29,12 @@ class PhaseLog:
         # What the covering search decides joins the result only when the other search has ended.
         covered = result.covering.decided if result is not None and result.covering else ()
         earlier = dict.fromkeys(covered, Phase.COVERING)
-        # A bounded claim joins it only when the loops and the runs have not refuted the goal.
-        if result is not None and Phase.BOUNDED in self._done:
-            holding = (r for r in result.results if r.verdict is Verdict.HOLDS and r.within_limits)
-            goals = (r for r in result.results if r.name in covered and r.kind == "liveness")
-            earlier |= {r.name: Phase.BOUNDED for r in (*holding, *goals)}
+        for goal in (r for r in (() if result is None else result.results) if r.kind == "liveness"):
+            # A bounded claim joins it only when the loops and the runs have not refuted the goal.
+            is_claim = goal.verdict is Verdict.HOLDS and goal.within_limits is not None
+            is_joined = earlier.pop(goal.name, None) and phase in (Phase.SEARCH, Phase.COVERING)
+            if is_joined or (is_claim and Phase.BOUNDED in self._done):
+                earlier[goal.name] = Phase.BOUNDED
         self._add(phase, seconds, [])
         for finding in new:
             self._add(earlier.get(finding[0], phase), 0.0, [finding])

@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 
 from modelcheck.checking import covering
+from modelcheck.checking.hangs import goal_verdicts
 from modelcheck.engines.native.bounded.graphs import Graphs
 from tests.command import run
 
@@ -118,12 +119,12 @@ def test_an_expected_kind_of_hang_is_left_to_the_own_search() -> None:
     ]
 
 
-def test_a_run_that_waits_at_every_limit_is_named_as_the_obstacle() -> None:
+def test_an_unfinished_check_says_why_it_has_no_bounded_claim() -> None:
     goal = "leader.epoch > 0 ~> f.epoch > 0"
     text = CLOCK.replace("eventually always f.epoch == leader.epoch", goal)
-    ran = check(text, "--states", "3000000")
+    ran = check(text, "--states", "2000")
     assert ran.code == 3
-    assert "every wait of `CatchUp` ends: a run with no further finite fault still waits" in ran.out
+    assert "every wait of `CatchUp` ends: the search for bounded liveness needs more" in ran.out
 
 
 def test_a_bounded_claim_is_not_reported_while_an_invariant_is_open() -> None:
@@ -143,14 +144,80 @@ def test_ctrl_c_in_its_turn_leaves_the_check_undecided(monkeypatch: pytest.Monke
 
 @pytest.mark.parametrize("name", ["gap_needs_more_faults", "wait_begins_beyond_the_limit"])
 def test_a_hang_that_needs_higher_numbers_fails_after_an_unfinished_search(name: str) -> None:
-    noise = """\
-  channel net
-    noise: set of 1..40 = {}
-
-action chatter(m in 1..40)
-  net.noise += m
-
-"""
-    text = (CASES / f"{name}.model").read_text("utf-8")
-    code, report = said(text.replace("\nfault fail_over", f"{noise}fault fail_over"))
+    code, report = said(with_noise((CASES / f"{name}.model").read_text("utf-8")))
     assert code == 1 and "bounded liveness" in [done["name"] for done in report["stats"]["phases"]]
+
+
+def with_noise(text: str) -> str:
+    """Add messages that nothing reads, with which the plain search never ends."""
+    noisy = text.replace("\nstate\n", "\nstate\n  channel chat\n    noise: set of 1..40 = {}\n")
+    return noisy.replace("\ncheck ", "\naction chatter(m in 1..40)\n  chat.noise += m\ncheck ", 1)
+
+
+def test_a_stream_leaves_its_goal_sampled() -> None:
+    goal = "leader.epoch > 0 ~> f.epoch > 0"
+    code, report = said(CLOCK.replace("eventually always f.epoch == leader.epoch", goal))
+    verdicts = {prop["name"]: prop["verdict"] for prop in report["properties"]}
+    assert (code, verdicts["CatchUp"], verdicts["NeverAhead"]) == (0, "sampled", "holds")
+
+
+def test_a_deep_endless_retry_is_found_from_the_covered_runs_to_the_limit(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    text = with_noise((CASES.parents[1] / "phases" / "deep_retry.model").read_text("utf-8"))
+    code, report = said(text)
+    assert code == 1 and decided_by(report, "loops") == ["Done fails"]
+    monkeypatch.setattr(goal_verdicts, "covered_runs_to_limits", lambda *_: [])
+    assert decided_by(said(text)[1], "loops") == []
+
+
+LOCK = """\
+protocol Lock
+param MAX: int = 2
+state
+  node
+    stage: 0..60 = 0
+    epoch: int = 0
+    asked: bool = false
+action dial(k in 0..60)
+  when node.stage < 60 and not node.asked
+  node.stage := if k == node.stage then node.stage + 1 else 0
+action renew
+  when node.stage == 60 and not node.asked
+  limit node.epoch < MAX
+  node.epoch += 1
+action ask
+  node.asked := true
+fair action answer
+  when node.asked and node.epoch < 3
+  node.asked := false
+stops when true
+liveness Answered
+  node.asked ~> not node.asked
+check main
+  expect holds
+"""
+"""Model-written. The hang begins beyond the limit, and no random run gets there."""
+
+
+def test_the_proof_without_limits_still_meets_a_loop_beyond_the_claim() -> None:
+    code, report = said(with_noise(LOCK))
+    assert code == 1 and decided_by(report, "loops") == ["Answered fails"]
+
+
+def test_the_random_runs_do_not_inherit_the_bounds_of_an_unfinished_search() -> None:
+    text = """\
+protocol Windows
+param MAX: int = 100
+state
+  clock
+    now: int = 0
+fair action tick
+  limit clock.now < MAX
+  clock.now += 1
+liveness Passes
+  forall k in 1..2: eventually clock.now >= 3 * k
+check main
+  expect holds
+"""
+    assert check(with_noise(text)).code == 0
