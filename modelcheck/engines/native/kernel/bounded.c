@@ -6,7 +6,7 @@
 #include "bounded_cycles.h"
 
 enum { OF_BOUNDS, OF_STATES };
-enum { MOST_REFINED_NODES = 200000, DISTANCE_OF_UNKNOWN = 8 };
+enum { MOST_REFINED_NODES = 200000, DISTANCE_OF_UNKNOWN = 8, BETWEEN_DIVES = 512 };
 
 struct work_area {
   struct graph graphs[2];
@@ -192,6 +192,20 @@ static void expand(Bounded *b, u64 which, u64 number) {
   }
 }
 
+/* Expands a node, then one of its new successors, and so on.  If a stream raises a limited number
+   while the goal waits, this soon meets a cut node, long before all lower numbers are done. */
+static void dive(Bounded *b, u64 number) {
+  const struct graph *g = graph_of(b, OF_BOUNDS);
+  for (;;) {
+    u64 known = g->nodes.count;
+    for (u64 again = 0; node_at(g, number)->status == TO_EXPAND && again < 8; again++) {
+      expand(b, OF_BOUNDS, number);
+    }
+    if (known == g->nodes.count) return;
+    number = known + scale(known * K0, g->nodes.count - known);
+  }
+}
+
 /* --- Examining its components --- */
 
 /* Copies the members of a component in which a claim is pending into the coarse graph.  Returns
@@ -360,7 +374,12 @@ u64 grow(Bounded *b, u64 which, u64 most_nodes) {
     if (b->work >= b->most_work || g->nodes.count >= most_nodes) return STOPPED;
     u32 number = take_least(&g->queue);
     node_at(g, number)->is_queued = false;
-    expand(b, which, number);
+    if (node_at(g, number)->status != TO_EXPAND) continue;
+    if (which == OF_BOUNDS && number % BETWEEN_DIVES == 0 && is_beyond(b, key_at(g, number))) {
+      dive(b, number);
+    } else {
+      expand(b, which, number);
+    }
   }
   return DONE;
 }
