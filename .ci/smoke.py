@@ -50,7 +50,11 @@ COMMANDS = [
     (["check", MINE, "-D", "Node=9", "--states", "100"], 3, "UNDECIDED"),
     (["check", "commit/two_phase", "never_recovers"], 0, "Decide blocks"),
     (["check", "registers/linear_reads", "deposed_leader"], 0, "as expected"),
-    (["check", MINE, "fencing/fenced_leader", "-j", "2"], 0, "1 passed, 1 sampled, 2 failed as expected"),
+    (
+        ["check", MINE, "fencing/fenced_leader", "-j", "2"],
+        0,
+        "1 passed, 1 sampled, 2 failed as expected",
+    ),
     (["check", "missing"], 2, "no-such-file"),
     (["trace", *LEADER, "--html", "run.html"], 0, "wrote run.html"),
     (["record", *LEADER], 0, "1 counterexample"),

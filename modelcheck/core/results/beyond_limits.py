@@ -12,7 +12,6 @@ from modelcheck.core.results.expectations import matters
 from modelcheck.core.results.outcome import PASSING, Outcome, Verdict
 from modelcheck.core.results.within_limits import WithinLimits
 from modelcheck.support.diagnostics import listing
-from modelcheck.support.text import plural
 
 
 def faults_at_limit(outcome: Outcome) -> list[str]:
@@ -81,7 +80,7 @@ def notes_beyond_limits(outcome: Outcome) -> Iterator[str]:
     for within, names in sampled.items():
         yield (
             f"{listing(names)} {_be(names)} sampled: no run hangs within {limits}, and "
-            f"{plural(within.recovered, 'random run')} recovered. Not all runs are examined, "
+            f"{within.recovered:,} random runs recovered. Not all runs are examined, "
             f"since {within.reason}"
         )
     for why, names in unproved.items():
