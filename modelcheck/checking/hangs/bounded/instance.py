@@ -87,14 +87,15 @@ def instance_of(
         raise NotApplicable("the check has a constraint, or a history of operations")
     for raised_by in RAISED_BY:
         raised, higher = ({}, check) if stops_at_limits else _raised(check, raised_by)
-        high, sizes = _sized(higher, least)
+        first = _first_sizes(check, higher, raised) | dict(least)
+        high, sizes = _sized(higher, first)
         bits = {v.position: _bits_of(v.whole_type) for v in sets_of_messages(high)}
         if not raised or sum(n for n in bits.values() if n <= _MOST_BITS << 3) <= _NARROW_BITS:
             break
     sets = {p for p, n in bits.items() if n <= _MOST_BITS and not high.variables[p].volatile}
     sets -= {*excluded}
     while True:
-        high, sizes = _sized(higher, {**least, **_capacities(high, sets)})
+        high, sizes = _sized(higher, first | _capacities(high, sets))
         low = _sized(check, sizes)[0] if raised else high
         high = with_original_goals(high, low, names)
         high = with_limits_as_guards(high) if stops_at_limits else high
@@ -125,11 +126,18 @@ def _raised(check: Check, by: int) -> tuple[dict[str, int], Check]:
     return raised, check.file.instance(check.name, check.settings | Settings({**raised}))
 
 
-def _sized(check: Check, least: Mapping[Inferred, int]) -> tuple[Model, dict[Inferred, int]]:
+def _first_sizes(check: Check, higher: Check, raised: Mapping[str, int]) -> dict[Inferred, int]:
+    """Each `int` in a message multiplies the bits of a state, so its range begins narrow."""
+    own = check.limit_parameters(check.model.limits) if isinstance(check, LoadedCheck) else {}
+    highest = max((own | dict(raised)).values(), default=_FIRST_SIZES["range"])
+    sizes = _FIRST_SIZES | {"range": max(highest + 2, 4)}
+    return {bound: sizes[bound.kind] for bound in higher.model.inferred}
+
+
+def _sized(check: Check, sizes: Mapping[Inferred, int]) -> tuple[Model, dict[Inferred, int]]:
     if check.resized is None or not check.model.inferred:
         return check.model, {}
-    first = {bound: _FIRST_SIZES[bound.kind] for bound in check.model.inferred}
-    return check.resized(first | dict(least))
+    return check.resized(sizes)
 
 
 def _bits_of(type_: Type) -> int:
