@@ -75,11 +75,11 @@ def test_the_guides_to_the_source_name_what_is_there(page: str) -> None:
     assert stale_pointers("__init__", (ROOT / page).read_text("utf-8")) == []
 
 
-def test_the_ways_to_a_pass_lie_in_six_files() -> None:
+def test_the_ways_to_a_pass_lie_in_seven_files() -> None:
     page = (ROOT / "ARCHITECTURE.md").read_text("utf-8")
     section = page.split("## Every way to a PASS")[1].split("\n## ")[0]
     places = re.findall(r"\| `(?:\w+\.)?(\w+)` in \[?`([\w/.]+)`", section)
-    assert len(places) == 8 and len({path for _, path in places}) == 6
+    assert len(places) == 10 and len({path for _, path in places}) == 7
     for function, path in places:
         assert f"def {function}(" in (ROOT / PACKAGE / path).read_text("utf-8")
 
@@ -105,7 +105,9 @@ def test_only_known_modules_say_that_a_check_is_as_expected() -> None:
         "checking.scenarios",
         "checking.covering_results",
         "engines.search.covering.verdicts",
-        # Random runs: those that a check asks for, and `simulate`
+        "checking.hangs.goal_verdicts",
+        # Random runs: those that a check asks for or that follow its search, and `simulate`
+        "checking.hangs.recovery.fixed_round",
         "checking.sampled",
         "checking.hangs.recovery.runs",
         "engines.native.simulation.verdicts",
