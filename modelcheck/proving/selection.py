@@ -44,7 +44,9 @@ def selected_proofs(
         file, scope = _with_default_proof(file, others)
     require_selectable(only, (open_proof(file.resolved, p.name, others) for p in file.proofs))
     chosen = [proof.name for proof in file.proofs] if name is None else [name]
-    return file, (evolve(open_proof(file.resolved, each, others), chosen=scope) for each in chosen)
+    return file, (
+        evolve(open_proof(file.resolved, proof, others), chosen=scope) for proof in chosen
+    )
 
 
 def require_selectable(only: Sequence[str], proofs: Iterable[Proof]) -> None:

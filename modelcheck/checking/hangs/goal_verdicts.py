@@ -163,7 +163,12 @@ class GoalVerdicts(HangProofs):
         faults = (a for a in outcome.check.model.actions if a.fault and not a.is_finite)
         stops_fault = any(g.limit in outcome.reached_limits for a in faults for g in limits_of(a))
         must_stay = any(line.kind == "eventually always" for line in prop.obligations)
-        return not (searched.is_pending_at_limit or stops_fault or must_stay)
+        # It also ignores a stuttering step, which is a way to be fair to a `fair process`.
+        actions = outcome.check.model.actions
+        polls = any(
+            a.fairness and a.fairness.counts_stuttering and any(limits_of(a)) for a in actions
+        )
+        return not (searched.is_pending_at_limit or stops_fault or must_stay or polls)
 
     @property
     def _parameters(self) -> tuple[tuple[str, int], ...]:

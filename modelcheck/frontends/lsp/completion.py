@@ -87,7 +87,7 @@ _KINDS: Final[dict[type, str]] = {
 }
 
 
-class Item(NamedTuple):
+class Completion(NamedTuple):
     """A completion candidate: its text, its kind of symbol, and its type if it has one."""
 
     text: str
@@ -95,7 +95,7 @@ class Item(NamedTuple):
     type: str = ""
 
 
-def complete(workspace: Workspace, path: str, offset: int) -> tuple[int, list[Item]]:
+def complete(workspace: Workspace, path: str, offset: int) -> tuple[int, list[Completion]]:
     """Return the start of the word at an offset, and the completion candidates for that word.
 
     The editor filters the candidates by what has been typed. This function does not wait for the
@@ -106,12 +106,12 @@ def complete(workspace: Workspace, path: str, offset: int) -> tuple[int, list[It
     line = text[text.rfind("\n", 0, offset) + 1 : offset]
     if typed := re.fullmatch(r'import +"([^"]*)', line):
         files = import_paths.importable(path, typed[1])
-        return offset - len(typed[1]), [Item(file, "file") for file in files]
+        return offset - len(typed[1]), [Completion(file, "file") for file in files]
     head = re.sub(r"\w+$", "", line)
     start = offset - len(line) + len(head)
     begun = [match for match in _DECLARATION.finditer(text) if match.start() < start]
     keyword = begun[-1][1] if begun else ""  # of the declaration that the cursor is in
-    items: Iterable[Item] | None
+    items: Iterable[Completion] | None
     if "#" in line:
         items = ()
     elif not head or not begun:
@@ -132,36 +132,39 @@ def complete(workspace: Workspace, path: str, offset: int) -> tuple[int, list[It
             members = "operation effect use on assumption stops requires show summary setting"
             items = [*items, *_keywords(words(members) | SETTING_DETAILS)]
         if keyword in WITH_STEPS and re.fullmatch(r" +(let [^=]*= *)?", head):
-            items = [*items, *(Item(name, "procedure") for name in analysis.module.procedures)]
+            items = [
+                *items,
+                *(Completion(name, "procedure") for name in analysis.module.procedures),
+            ]
         if keyword in WITH_STEPS and not head.strip():
             items = [*items, *_keywords(CONTROL | words("action fault fair strongly"))]
     return start, list({item.text: item for item in items}.values())
 
 
-def _keywords(texts: Iterable[str]) -> list[Item]:
-    return [Item(text, "keyword") for text in sorted(texts)]
+def _keywords(texts: Iterable[str]) -> list[Completion]:
+    return [Completion(text, "keyword") for text in sorted(texts)]
 
 
-def _targets(jump: str, process: str) -> list[Item]:
+def _targets(jump: str, process: str) -> list[Completion]:
     """Return the names that can follow a jump, from the text of its process or procedure."""
     if jump != "goto":
         loops = re.findall(r"^ +(?:loop|while|for)\b[^#\n]* as (\w+)", process, re.MULTILINE)
-        return [Item(name, "bound name") for name in loops]
+        return [Completion(name, "bound name") for name in loops]
     actions = re.findall(r"^[^#\n]*\b(?:action|fault) (\w+)", process, re.MULTILINE)
     can_end = not process.startswith("procedure")
-    return [Item(name, "action") for name in actions] + _keywords(["end"] if can_end else [])
+    return [Completion(name, "action") for name in actions] + _keywords(["end"] if can_end else [])
 
 
 def _importable(
     workspace: Workspace, path: str, imported: str, seen: tuple[str, ...] = ()
-) -> Iterator[Item]:
+) -> Iterator[Completion]:
     """Yield the names that a file offers, including those of the libraries it imports whole."""
     with suppress(SpecError, NotAModelFile):
         if (parsed := workspace.read_import(path, imported)) and parsed[0].path not in seen:
             source, file = parsed
             for node in (file, *(d for d in file.declarations if isinstance(d, _GIVES_NAMES))):
                 yield from (
-                    Item(declared.name.text, declared.kind)
+                    Completion(declared.name.text, declared.kind)
                     for declared in declared_by(node)
                     if declared.kind != "instance"
                 )
@@ -169,33 +172,35 @@ def _importable(
                     yield from _importable(workspace, source.path, node.path, (*seen, source.path))
 
 
-def _listed(module: names.SymbolTable, inside: str, head: str) -> list[Item] | None:
+def _listed(module: names.SymbolTable, inside: str, head: str) -> list[Completion] | None:
     """Return the candidates where a declaration expects a list of names; None elsewhere.
 
     inside  the keyword of the declaration that the cursor is in
     """
     table = CheckTable(module, Collector())
     first = next(iter(head.split()), "")
-    settable = [Item(name, "parameter") for name in table.settable()]
-    properties = [Item(name, "property") for name in table.properties]
+    settable = [Completion(name, "parameter") for name in table.settable()]
+    properties = [Completion(name, "property") for name in table.properties]
     if re.fullmatch(r"check +\w+ +like +", head):
-        items = [Item(name, "check") for name in table.checks]
+        items = [Completion(name, "check") for name in table.checks]
     elif inside in ("step", "fair", "strongly") and re.search(r" (on|one of) (?!.*\([^)]*$)", head):
-        items = [Item(name, "action") for name in module.actions]
+        items = [Completion(name, "action") for name in module.actions]
     elif re.search(r"[\w)\]] at (\{[\w, ]*)?$", head) and not re.search(r"\bfault ", head):
         points = (
             name for process in module.state.processes for names in process.labels for name in names
         )
-        items = [Item(name, "action") for name in points]
+        items = [Completion(name, "action") for name in points]
     elif inside not in ("check", "proof") or _BEFORE_TERM.search(head.lstrip()):
         return None
     elif inside == "proof" and first != "faults":
         methods = words("for any with faults by induction inference rank using")
         items = [*properties, *settable, *_keywords(methods)]
     elif first in ("with", "without"):
-        items = [Item(name, "rule") for name in table.rules] + properties
+        items = [Completion(name, "rule") for name in table.rules] + properties
     elif first == "faults":
-        items = [Item(name, "action") for name, action in module.actions.items() if action.fault]
+        items = [
+            Completion(name, "action") for name, action in module.actions.items() if action.fault
+        ]
         items += _keywords(words("none only"))
     elif first == "expect":
         verdicts = words("holds fails blocks livelocks deadlock distinct no failure runs")
@@ -208,7 +213,7 @@ def _listed(module: names.SymbolTable, inside: str, head: str) -> list[Item] | N
     return _after(dotted[0], items) if dotted else items
 
 
-def _after(prefix: str, items: Iterable[Item]) -> list[Item]:
+def _after(prefix: str, items: Iterable[Completion]) -> list[Completion]:
     """Keep the items with a prefix, and remove it: after `link.`, `link.drop` becomes `drop`."""
     return [
         item._replace(text=item.text.removeprefix(prefix))
@@ -275,7 +280,7 @@ def _in_term(
     head: str,
     scope: Scope | None,
     subject: Type | names.GroupEntity | None,
-) -> Iterator[Item]:
+) -> Iterator[Completion]:
     """Yield the completion candidates inside an expression.
 
     `scope` is None in a type, a pattern, or an expression that could not be parsed.
@@ -283,19 +288,19 @@ def _in_term(
     module = scope.module if scope else module
     if isinstance(subject, names.GroupEntity):
         for variable in subject.declaration.variables:
-            yield Item(variable.name.name, "variable", variable.type.span.text)
+            yield Completion(variable.name.name, "variable", variable.type.span.text)
         yield from _after(f"{subject.name.removeprefix(f'{module.instance}.')}.", _names(module))
     elif subject is not None:
         if isinstance(subject, Union) and not subject.is_fresh:
             for variant in subject.variants:
                 yield from (
-                    Item(field.name, "field", written(field.type)) for field in variant.fields
+                    Completion(field.name, "field", written(field.type)) for field in variant.fields
                 )
         for name, readable_variable in readable_variables(module, subject).items():
-            yield Item(name, "variable", written(readable_variable.type))
+            yield Completion(name, "variable", written(readable_variable.type))
         if scope:
             for process in processes_of_member(scope, subject):
-                yield from (Item(name, "bound name") for name in process.locals)
+                yield from (Completion(name, "bound name") for name in process.locals)
     elif re.search(r"\bis (not )?$", head):
         yield from (item for item in _names(module) if item.kind == "variant")
         yield from _keywords(words("some none not"))
@@ -303,25 +308,25 @@ def _in_term(
     elif not re.search(r"[^.]\.$", head):
         if scope:
             for name, bound in scope.names.items():
-                yield Item(name, "bound name", written(bound.type))
+                yield Completion(name, "bound name", written(bound.type))
         for name, object_variable in module.object_variables.items():
-            yield Item(name, "variable", written(object_variable.type))
+            yield Completion(name, "variable", written(object_variable.type))
         yield from (item for item in _names(module) if "." not in item.text)
-        yield from (Item(name, "let", builtin.example) for name, builtin in BUILTINS.items())
+        yield from (Completion(name, "let", builtin.example) for name, builtin in BUILTINS.items())
         if scope and scope.site.fresh:
-            yield Item("fresh", "let", "fresh(Id)")
+            yield Completion("fresh", "let", "fresh(Id)")
         if module.instance:
-            yield Item("used", "let", "used(name)")
+            yield Completion("used", "let", "used(name)")
         yield from _keywords(RESERVED if scope else RESERVED | words("int bool set bag seq map"))
         yield from _keywords(words("let fold reach") if scope and head.strip() else ())
         yield from _keywords(() if head.strip() else STATEMENTS | {"limit"})
 
 
-def _names(module: names.SymbolTable) -> Iterator[Item]:
+def _names(module: names.SymbolTable) -> Iterator[Completion]:
     for name in (*module.lower_names(), *module.upper_names()):
         entity = module.find_lower(name) or module.find_upper(name)
         if isinstance(entity, names.EffectEntity):
             if not entity.declaration.private or entity.module.instance == module.instance:
-                yield Item(name, entity.kind)
+                yield Completion(name, entity.kind)
         else:
-            yield Item(name, _KINDS.get(type(entity), "parameter"))
+            yield Completion(name, _KINDS.get(type(entity), "parameter"))

@@ -120,9 +120,10 @@ def test_an_expected_kind_of_hang_is_left_to_the_own_search() -> None:
 
 
 def test_an_unfinished_check_says_why_it_has_no_bounded_claim() -> None:
-    goal = "leader.epoch > 0 ~> f.epoch > 0"
-    text = CLOCK.replace("eventually always f.epoch == leader.epoch", goal)
-    ran = check(text, "--states", "2000")
+    # The covering search has 462 states, and the other one also those beyond the limit.
+    ran = check(
+        CLOCK.replace("always f.epoch == leader.epoch", "always f.epoch >= 0"), "--states", "470"
+    )
     assert ran.code == 3
     assert "every wait of `CatchUp` ends: the search for bounded liveness needs more" in ran.out
 

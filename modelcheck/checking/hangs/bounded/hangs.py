@@ -7,7 +7,7 @@ from itertools import pairwise
 
 from attrs import evolve
 
-from modelcheck.checking.hangs.bounded.instance import Instance
+from modelcheck.checking.hangs.bounded.instance import RaisedInstance
 from modelcheck.checking.hangs.limit_marks import marked_in
 from modelcheck.checking.hangs.recovery.misses import proved_round
 from modelcheck.core.analysis.dependencies import variables_read
@@ -18,7 +18,7 @@ from modelcheck.core.results.graph import NOT_TAKEN
 from modelcheck.core.results.lasso import FairInstance, Taken, Where, fair_loop
 from modelcheck.core.results.outcome import PropertyResult, Verdict
 from modelcheck.core.results.trace import Step, Trace
-from modelcheck.engines.native.bounded.claims import Claim
+from modelcheck.engines.native.bounded.claims import BoundedClaim
 from modelcheck.engines.reference.blocked import Goal, point_of_no_return, predicate
 from modelcheck.engines.reference.confirm import confirmed
 from modelcheck.engines.reference.lasso import lasso_violates
@@ -42,7 +42,7 @@ def run_through(model: Model, states: Sequence[State]) -> Trace:
 
 
 def lasso_in(
-    instance: Instance, claim: Claim, stem: Sequence[State], part: Sequence[State]
+    instance: RaisedInstance, claim: BoundedClaim, stem: Sequence[State], part: Sequence[State]
 ) -> Trace:
     """Return a run of `instance.searched` along a stem, and then round a fair loop in the part."""
     graph = _Part(instance.searched, part)
@@ -65,7 +65,7 @@ def lasso_in(
 
 
 def violation(
-    check: Check, instance: Instance, claim: Claim, lasso: Trace
+    check: Check, instance: RaisedInstance, claim: BoundedClaim, lasso: Trace
 ) -> PropertyResult | None:
     """Return the result for such a lasso; None if no model that a report can show has it."""
     low = evolve(instance.low, inferred=())
@@ -93,7 +93,7 @@ def _blocked(model: Model, lasso: PropertyResult) -> PropertyResult | None:
     return blocked if marked_in(model, blocked).at_limit is None else None
 
 
-def _result(claim: Claim, model: Model, lasso: Trace) -> PropertyResult:
+def _result(claim: BoundedClaim, model: Model, lasso: Trace) -> PropertyResult:
     goal = model.property(claim.name)
     assert isinstance(goal, Liveness)
     # As for random runs, the verdict is `fails`: some other state may block the goal.
@@ -110,7 +110,7 @@ def _result(claim: Claim, model: Model, lasso: Trace) -> PropertyResult:
     )
 
 
-def _first_state(instance: Instance, raised: State) -> State:
+def _first_state(instance: RaisedInstance, raised: State) -> State:
     """Return the initial state of the check for one whose maps may have more keys."""
     own, others = (Semantics(model).initial_states() for model in (instance.low, instance.searched))
     # By condition 1, the two models have the same choices.

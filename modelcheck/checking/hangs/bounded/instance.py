@@ -44,7 +44,7 @@ _FIRST_SIZES = {"range": 16, "capacity": 7}
 _MOST_INITIAL_STATES = 2_000
 
 
-class Instance(NamedTuple):
+class RaisedInstance(NamedTuple):
     """A check with higher limits, and what is searched in its place.
 
     raised    the parameters with their higher values
@@ -75,12 +75,12 @@ def instance_of(
     lines: Mapping[str, Obligation] | None = None,
     *,
     stops_at_limits: bool = False,
-) -> Instance:
+) -> RaisedInstance:
     """Build an instance for the goals of these names. Raises NotApplicable and SpecError.
 
     least     the sizes that some inferred bounds must have
     excluded  the positions of the sets that must stay in the state
-    lines     if given, lines of `Instance.high` to examine by these names, in place of the goals
+    lines     if given, lines of its `high` to examine by these names, in place of the goals
     stops_at_limits  whether the limits stay as they are, and disable steps as in the plain search
     """
     if check.model.history is not None or check.model.constraint is not None:
@@ -114,7 +114,9 @@ def instance_of(
         sets = {*separated.sets}  # the others get their small capacities back
     losses = plain_losses(searched, sets)
     initial = _initial_states(marking)
-    return Instance(raised, sizes, low, high, searched, marking, claims, separated, losses, initial)
+    return RaisedInstance(
+        raised, sizes, low, high, searched, marking, claims, separated, losses, initial
+    )
 
 
 def _raised(check: Check, by: int) -> tuple[dict[str, int], Check]:

@@ -10,7 +10,7 @@ from collections.abc import Callable, Generator, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from modelcheck.checking.hangs.bounded.hangs import lasso_in, run_through, violation
-from modelcheck.checking.hangs.bounded.instance import Instance, instance_of
+from modelcheck.checking.hangs.bounded.instance import RaisedInstance, instance_of
 from modelcheck.core.analysis.bounded.higher_limits import NotApplicable
 from modelcheck.core.model.capacities import MODERATE, Inferred
 from modelcheck.core.model.model import Check, Liveness, Obligation
@@ -94,7 +94,7 @@ class BoundedSearch:
         self._enlargements = 0
         self._earlier_work = 0
         self._current: Graphs | None = None
-        self._instance: Instance
+        self._instance: RaisedInstance
 
     @property
     def work(self) -> int:

@@ -36,7 +36,7 @@ So every run is a path of the graph. A step between the bounds is an *edge*, whi
 fairness instance if it may change something. An instance is *certainly enabled* only if in all
 states between the bounds it has a step that changes more than ghosts.
 
-## What a fair run visits only finitely often (`native/kernel/bounded_cycles.h`)
+## What a fair run visits only finitely often (`bounded_cycles.h`)
 
 From some time on, a run has no finite fault and stays in one strongly connected component. Under
 symmetry reduction that is first unfolded into all its renamings. These rules are applied to it, it

@@ -1,8 +1,8 @@
 """Takes the sets of messages out of a model's state: conditions 3 and 4 of this package.
 
-Each set is replaced by inputs and outputs of a step: see `Role`. If the inputs are equal, the steps
-are exact. With an upper and a lower bound, the result has every step that is possible between them.
-With those two swapped, it has only the steps that are certain if what they need is there.
+Each set is replaced by inputs and outputs of a step: see `SetRole`. If the inputs are equal, the
+steps are exact. With an upper and a lower bound, the result has every step that is possible between
+them. With those two swapped, it has only the steps that are certain if what they need is there.
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ from modelcheck.core.model.variables import Variable
 from modelcheck.core.model.visit import rebuilt, walk
 
 
-class Role(IntEnum):
+class SetRole(IntEnum):
     """The inputs and outputs that stand for a set. The kernel has the same numbers."""
 
     OFFERED = 0
@@ -68,19 +68,19 @@ class Separated:
         self.sets = frozenset(sets)
         self._given = model
         self._reads = CoveredSets(self.sets)
-        self._copies: dict[tuple[Role, int], Variable] = {}
+        self._copies: dict[tuple[SetRole, int], Variable] = {}
         self._tested: set[int] = set()
         actions = tuple(map(self._action, model.actions))
         self.in_guards, self._tested = self._tested, set()
         self.goals = tuple(map(self._possibly, goals))
         self.in_goals = self._tested
-        self.variables = {(Role.OFFERED, position): position for position in sorted(sets)}
+        self.variables = {(SetRole.OFFERED, position): position for position in sorted(sets)}
         self.variables |= {key: copy.position for key, copy in self._copies.items()}
         added = {copy: Initial(_empty(copy.type)) for copy in self._copies.values()}
         whole = evolve(model, actions=actions, init=(), equations=(), properties=())
         self.model = evolve(whole.with_variables(added), owners=model.owners)
 
-    def _copy(self, role: Role, variable: Variable) -> Variable:
+    def _copy(self, role: SetRole, variable: Variable) -> Variable:
         key = role, variable.position
         if key not in self._copies:
             position = len(self._given.variables) + len(self._copies)
@@ -88,7 +88,7 @@ class Separated:
             self._copies[key] = evolve(variable, name=name, position=position, ghost=True)
         return self._copies[key]
 
-    def _add_to(self, role: Role, place: Place, elements: core.Term) -> Change:
+    def _add_to(self, role: SetRole, place: Place, elements: core.Term) -> Change:
         return Change(evolve(place, variable=self._copy(role, place.variable)), "+=", elements)
 
     def _unread[T](self, part: T) -> T:
@@ -124,7 +124,7 @@ class Separated:
                 raise NeedsExactValue(position)
             self._tested.add(position)
             variable = self._given.variables[position]
-            upper, lower = self._copy(Role.UPPER, variable), self._copy(Role.LOWER, variable)
+            upper, lower = self._copy(SetRole.UPPER, variable), self._copy(SetRole.LOWER, variable)
             copies[position] = upper if (direction is Direction.UP) == value else lower
         result: core.Term = _reading(term, copies, {})
         return result
@@ -138,7 +138,7 @@ class Separated:
                 self._unread(binder.domain)
             else:
                 chosen = core.Name(binder.name, type=binder.type)
-                needs.append(self._add_to(Role.NEEDS, source, _only(chosen)))
+                needs.append(self._add_to(SetRole.NEEDS, source, _only(chosen)))
             self._unread(binder.lets)
             binders.append(evolve(binder, where=binder.where and self._possibly(binder.where)))
         guards = [
@@ -184,10 +184,12 @@ class Separated:
                 if not (operator == "-=" and self._source(value) == place):
                     self._unread(value)
                 self._unread((place.index, place.path))
-                return self._add_to(Role.SENDS if operator == "+=" else Role.TAKES, place, value)
+                return self._add_to(
+                    SetRole.SENDS if operator == "+=" else SetRole.TAKES, place, value
+                )
             case Assign(place, value) if place.variable.position in self.sets:
                 self._unread((place.index, place.path))
-                return self._add_to(Role.TAKES, place, self._removed_by(place, value))
+                return self._add_to(SetRole.TAKES, place, self._removed_by(place, value))
             case Choice(condition, then, otherwise):
                 self._unread(condition)
                 return evolve(line, then=self._block(then), otherwise=self._block(otherwise))

@@ -43,14 +43,14 @@ def sets_of_messages(model: Model) -> list[Variable]:
     return [v for v in sets if v.owner.kind == "channel" or v.position in chosen]
 
 
-class Choice(NamedTuple):
+class ChosenSets(NamedTuple):
     """The variant of a model, and why it lacks some sets of messages. None if it covers none."""
 
     variant: Variant | None
     refusals: tuple[Refusal, ...]
 
 
-def choose(model: Model, excluded: Collection[int] = ()) -> Choice:
+def choose(model: Model, excluded: Collection[int] = ()) -> ChosenSets:
     """Cover as many sets as the conditions allow, those of messages first.
 
     excluded  the positions of variables that must stay in the core
@@ -78,7 +78,7 @@ def choose(model: Model, excluded: Collection[int] = ()) -> Choice:
             refusals[variable] = Refusal(variable.full_name, refused.obstacle, refused.span)
     if variant and variant.covered.isdisjoint(variable.position for variable in messages):
         variant = None
-    return Choice(
+    return ChosenSets(
         variant, tuple(refusals[v] for v in messages if v in refusals and not _is_roster(v))
     )
 

@@ -17,7 +17,7 @@ MOST_CLAIMS = 64
 _NEVER, _ALWAYS = 0, 1
 
 
-class Claim(NamedTuple):
+class BoundedClaim(NamedTuple):
     """One choice of a line of the property `name`. The other fields are numbers of predicates.
 
     begins   where a wait begins
@@ -87,7 +87,7 @@ class Claims:
             self.predicates.append(Predicate(wanted, predicate.names))
         return self._numbers[given, value]
 
-    def _claim(self, name: str, bound: BoundObligation) -> Claim:
+    def _claim(self, name: str, bound: BoundObligation) -> BoundedClaim:
         kind = bound.obligation.kind
         missed = self._number(bound.goal, value=False)
         everywhere = tuple(map(self._number, bound.lasting))
@@ -102,4 +102,6 @@ class Claims:
         else:
             stays = missed
             everywhere += (missed,)
-        return Claim(name, bound, begins == _NEVER, begins, stays, missed, everywhere, somewhere)
+        return BoundedClaim(
+            name, bound, begins == _NEVER, begins, stays, missed, everywhere, somewhere
+        )

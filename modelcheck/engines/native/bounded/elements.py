@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from modelcheck.core.analysis.bounded.messages import Role, Separated
+from modelcheck.core.analysis.bounded.messages import Separated, SetRole
 from modelcheck.core.analysis.covering.items import Item
 from modelcheck.core.model.values import values_of
 from modelcheck.engines.native import layout
@@ -43,7 +43,7 @@ class Messages(Numbering):
         }
         assert all(layout.is_bit_set(stored.type) for stored in self._sets.values())
         self.bits = sum(stored.bits for stored in self._sets.values())
-        self.outputs = sum(s.bits for (role, _), s in self._sets.items() if role >= Role.NEEDS)
+        self.outputs = sum(s.bits for (role, _), s in self._sets.items() if role >= SetRole.NEEDS)
         self._output_of_bit = c.allocate("output_of_bit", WORD * states.words)
         self._bit_of_input = c.allocate("bit_of_input", 3 * MOST_ELEMENTS)
 
@@ -51,7 +51,7 @@ class Messages(Numbering):
     def possible(self) -> int:
         """The number of elements that the types allow."""
         return sum(
-            s.bits.bit_count() for (role, _), s in self._sets.items() if role is Role.OFFERED
+            s.bits.bit_count() for (role, _), s in self._sets.items() if role is SetRole.OFFERED
         )
 
     def at_bit(self, bit: int) -> Item:
@@ -61,10 +61,10 @@ class Messages(Numbering):
 
     def _add(self, item: Item) -> int:
         number = super()._add(item)
-        rank = layout.rank(self._sets[Role.OFFERED, item.slot].type.element, item.value)
-        for role in (role for role in Role if (role, item.slot) in self._sets):
+        rank = layout.rank(self._sets[SetRole.OFFERED, item.slot].type.element, item.value)
+        for role in (role for role in SetRole if (role, item.slot) in self._sets):
             bit = self._sets[role, item.slot].at + rank
-            if role >= Role.NEEDS:
+            if role >= SetRole.NEEDS:
                 self._output_of_bit[bit] = role << 32 | number
             else:
                 self._bit_of_input[3 * number + role] = bit

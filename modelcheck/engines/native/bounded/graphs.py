@@ -141,7 +141,7 @@ class Graphs:
         ghosts = ghost_bits(self._separated.model, layout).masks()
         c.ghost_count = len(ghosts)
         self._fill(
-            "ghosts", [w for each in ghosts for bits in each for w in in_words(bits, core_at)]
+            "ghosts", [w for triple in ghosts for bits in triple for w in in_words(bits, core_at)]
         )
         c.allocate("visible", len(core_at))
 

@@ -5,7 +5,7 @@
 #include "masks.h"
 #include "vectors.h"
 
-/* `Role` in messages.py. */
+/* `SetRole` in messages.py. */
 enum { OFFERED, UPPER, LOWER, NEEDS, TAKES, SENDS };
 
 /* What is known of an action.  The first three are also reasons to leave it out. */

@@ -27,7 +27,7 @@ _WIDEST_BIT_SETS = (1 << 10, 1 << 13, 1 << 15)
 A step takes time in proportion to the length of a list, but to the width of a bit set."""
 
 
-class Instance(NamedTuple):
+class CoveredInstance(NamedTuple):
     """A check with some sizes of its inferred bounds, and what is searched in its place.
 
     whole     its model
@@ -76,7 +76,7 @@ def sizes_in(*types: Type) -> dict[Inferred, int]:
 
 def instance_of(
     check: Check, least: Mapping[Inferred, int], lists: Mapping[int, int], excluded: Collection[int]
-) -> Instance:
+) -> CoveredInstance:
     """Build an instance. Raises SpecError.
 
     least     the sizes that real runs are known to need
@@ -97,7 +97,7 @@ def instance_of(
     return _sized(check, first.sizes | larger, excluded) if larger and check.resized else first
 
 
-def _sized(check: Check, sizes: dict[Inferred, int], excluded: Collection[int]) -> Instance:
+def _sized(check: Check, sizes: dict[Inferred, int], excluded: Collection[int]) -> CoveredInstance:
     whole = check.model
     if check.resized is not None and whole.inferred:
         whole, sizes = check.resized(sizes)
@@ -106,4 +106,4 @@ def _sized(check: Check, sizes: dict[Inferred, int], excluded: Collection[int]) 
     safety = evolve(whole, properties=tuple(p for p in whole.properties if p.name not in others))
     ghosts = unread_ghosts(safety)
     model = ghosts.removed_from(safety)
-    return Instance(whole, sizes, ghosts, model, *choose(model, excluded))
+    return CoveredInstance(whole, sizes, ghosts, model, *choose(model, excluded))

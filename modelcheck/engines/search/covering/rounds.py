@@ -41,7 +41,7 @@ from modelcheck.engines.search.covering.events import (
 )
 from modelcheck.engines.search.covering.instance import (
     LIST_SIZES,
-    Instance,
+    CoveredInstance,
     instance_of,
     sizes_in,
 )
@@ -97,7 +97,7 @@ class CoveringSearch:
         self.real: set[Fact] = set()
         self.found: dict[str, PropertyResult] = {}
         self.outcome: Outcome | None = None
-        self.instance: Instance | None = None
+        self.instance: CoveredInstance | None = None
         self.tracked = Tracked()
         # A check comes with generous bounds, so only those of a search tell what runs need.
         variables = plain.model.variables if plain.counts else ()
@@ -142,7 +142,7 @@ class CoveringSearch:
             finally:
                 self._earlier_work, self._store = self.work, None
 
-    def _search(self, instance: Instance, variant: Variant) -> Iterator[None]:
+    def _search(self, instance: CoveredInstance, variant: Variant) -> Iterator[None]:
         options = self.options
         check = evolve(self.check, model=instance.whole)
         if (cached := load_covered(check, options)) is not None:
@@ -198,7 +198,11 @@ class _Rounds:
     """
 
     def __init__(
-        self, search: CoveringSearch, instance: Instance, variant: Variant, store: CoveringStore
+        self,
+        search: CoveringSearch,
+        instance: CoveredInstance,
+        variant: Variant,
+        store: CoveringStore,
     ) -> None:
         self.hiding_deadlock: set[int] = set()
         self._search = search

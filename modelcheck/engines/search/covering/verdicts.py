@@ -23,7 +23,7 @@ from modelcheck.core.results.outcome import (
 from modelcheck.core.results.reasons import UndecidedReason
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.search.covering.events import Fact, Used, counters_of, coverage_from
-from modelcheck.engines.search.covering.instance import Instance
+from modelcheck.engines.search.covering.instance import CoveredInstance
 from modelcheck.engines.search.covering.real_runs import RealRuns
 from modelcheck.engines.search.covering.shrink import shrunk
 from modelcheck.engines.search.ghosts import without_storing
@@ -45,7 +45,7 @@ class Complete(NamedTuple):
 def with_trace(
     check: Check,
     options: SearchOptions,
-    instance: Instance,
+    instance: CoveredInstance,
     runs: RealRuns,
     run: Sequence[State],
     name: str,
