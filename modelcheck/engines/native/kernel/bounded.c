@@ -6,7 +6,8 @@
 #include "bounded_cycles.h"
 
 enum { OF_BOUNDS, OF_STATES };
-enum { MOST_REFINED_NODES = 200000, DISTANCE_OF_UNKNOWN = 8, BETWEEN_DIVES = 512 };
+enum { MOST_COPIED_NODES = 4000000, MOST_REFINED_NODES = 200000 };
+enum { DISTANCE_OF_UNKNOWN = 8, BETWEEN_DIVES = 512 };
 
 struct work_area {
   struct graph graphs[2];
@@ -310,6 +311,13 @@ static void examine_component(Bounded *b, struct graph *g, const u32 *first, con
     moves |= targets_of(g, *first)[i] == 2 * *first;
   }
   u64 renamings = moves && !g->has_lower_in_key ? b->renamings : 1;
+  if ((end - first) * renamings > MOST_COPIED_NODES) { /* one call must not take minutes */
+    for (const u32 *member = first; member < end; member++) {
+      node_at(g, *member)->is_marked = true;
+    }
+    area(b)->suspected |= b->open;
+    return;
+  }
   for (u64 k = 0; k < b->claim_count; k++) {
     if (!(b->open >> k & 1) || has_earlier_twin(b, k, renamings)) continue;
     if (!copy_component(b, g, first, end, renamings, k)) continue;
