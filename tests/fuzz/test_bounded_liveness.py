@@ -130,7 +130,6 @@ def test_designs_with_each_feature_get_both_verdicts() -> None:
     assert [name for name in features if counts[f"both verdicts with {name}"] < 3] == []
 
 
-@pytest.mark.nightly
 def test_new_random_designs_get_the_results_of_their_twins(new_seeds: Iterable[int]) -> None:
     examine_all(new_seeds)
 
