@@ -243,8 +243,8 @@ static bool copy_component(Bounded *b, const struct graph *g, const u32 *first, 
   return true;
 }
 
-/* Builds the fine graph for the current part of the coarse one: each node has one lower bound, which
-   forgets nothing.  Returns false if that takes too many nodes. */
+/* Builds the fine graph for the current part of the coarse one: each node has one lower bound,
+   which forgets nothing.  Returns false if that takes too many nodes. */
 static bool refine(Bounded *b) {
   struct cycles *coarse = &area(b)->coarse;
   const struct graph *from = &coarse->graph;

@@ -1,7 +1,7 @@
 /* Finds the parts of a graph in which a fair run may stay for ever while a claim is pending.
 
    core/analysis/bounded/__init__.py has the rules.  Each removes only nodes and edges that such a
-   run visits finitely often.  If the nodes are real states, each part that remains has such a run. */
+   run visits finitely often.  If the nodes are real states, each remaining part has one. */
 #pragma once
 #include "bounded_graph.h"
 
@@ -34,7 +34,7 @@ struct cycles {
   u64 round; /* counts the times that `served` was filled */
 };
 
-/* If `round` is the current one, the instance has an edge, and all of these take or send `touched`. */
+/* In the current round, the instance has edges, and all of them take or send `touched`. */
 struct service {
   u64 round;
   u64 touched[];
@@ -279,7 +279,7 @@ static void count_enabled(Bounded *b, struct cycles *c, u64 instance, u64 messag
    Returns false if one of them is strongly fair and has no edge. */
 static bool note_enabled(Bounded *b, struct cycles *c, u64 node, const u64 *upper,
                          const u64 *lower) {
-  /* If no guard reads messages, the steps of a single node are still listed, and are all certain. */
+  /* If no guard reads messages, the steps of a single node are still listed, and certain. */
   bool is_listed = !b->guards_test && b->listed_for == c;
   if (!is_listed)
     list_steps(b, key_at(&c->graph, node), upper, lower, upper, IS_FINITE | IS_UNFAIR);
