@@ -260,19 +260,20 @@ def test_a_fault_tolerance_without_its_trace_does_not_simply_fail(
 
 FULL_NOW_AND_THEN = """\
 protocol Queue
+param MAX: int = 1
 state
   queue
     length: int = 0
     is_closed: bool = false
 action put
-  limit queue.length < 1
+  limit queue.length < MAX
   queue.length += 1
 fair action get
   when queue.length > 0
   queue.length -= 1
 strongly fair action close
   when not queue.is_closed
-  limit queue.length < 1
+  limit queue.length < MAX
   queue.is_closed := true
 liveness Closes
   eventually queue.is_closed

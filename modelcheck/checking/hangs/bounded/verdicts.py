@@ -22,8 +22,8 @@ from modelcheck.support.text import plural
 
 __all__ = ["WORK", "BoundedTurns", "NotBounded", "bounded_verdicts"]
 
-WORK = 1_000_000_000
-"""In word steps (`word_steps.py`), 5 to 15 seconds."""
+WORK = 2_000_000_000
+"""In word steps (`word_steps.py`), 10 to 20 seconds."""
 
 _SEARCH = "the search for bounded liveness"
 

@@ -7,7 +7,7 @@
 
 enum { OF_BOUNDS, OF_STATES };
 enum { MOST_COPIED_NODES = 4000000, MOST_REFINED_NODES = 200000 };
-enum { DISTANCE_OF_UNKNOWN = 8, BETWEEN_DIVES = 512 };
+enum { DISTANCE_OF_UNKNOWN = 8, FIRST_DIVE = 200000, BETWEEN_DIVES = 512 };
 
 struct work_area {
   struct graph graphs[2];
@@ -383,7 +383,9 @@ u64 grow(Bounded *b, u64 which, u64 most_nodes) {
     u32 number = take_least(&g->queue);
     node_at(g, number)->is_queued = false;
     if (node_at(g, number)->status != TO_EXPAND) continue;
-    if (which == OF_BOUNDS && number % BETWEEN_DIVES == 0 && is_beyond(b, key_at(g, number))) {
+    /* The first cut node ends the search, so a small graph shows its hangs first. */
+    bool is_large = which == OF_BOUNDS && g->nodes.count >= FIRST_DIVE;
+    if (is_large && number % BETWEEN_DIVES == 0 && is_beyond(b, key_at(g, number))) {
       dive(b, number);
     } else {
       expand(b, which, number);
