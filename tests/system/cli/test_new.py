@@ -70,7 +70,7 @@ def test_the_steps_after_the_cause_of_a_blocked_goal_are_only_named(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     # This note takes the solver seconds, and changes no row of the trace.
-    monkeypatch.setattr("modelcheck.explaining.explanations.frozen_guards", lambda *_: None)
+    monkeypatch.setattr("modelcheck.checking.hangs.traps.find.frozen_guards", lambda *_: None)
     Path("worker.model").write_text(text_of("worker"), "utf-8")
     call = "trace worker.model correct DoneOrReported --without keeps_failed_jobs --faults none"
     _, brief = typed(call)
