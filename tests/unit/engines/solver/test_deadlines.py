@@ -36,4 +36,10 @@ proof Any
 def test_two_billion_subformulas_are_not_built(top: str, method: str) -> None:
     file = opened(FILE.format(top=top, method=method))
     (result,) = decide(file, None, ProofOptions().within(1.0))
-    assert result.verdict in (ProofVerdict.UNKNOWN, ProofVerdict.VIOLATED)
+    # The invariant is false. The deadline may come before the counterexample to induction, between
+    # it and the run that violates the invariant, or after both.
+    assert result.verdict in (
+        ProofVerdict.UNKNOWN,
+        ProofVerdict.NOT_INDUCTIVE,
+        ProofVerdict.VIOLATED,
+    )
