@@ -17,18 +17,18 @@ def solve_in_this_process(monkeypatch: pytest.MonkeyPatch) -> None:
             solvers.pop(process.unused.pop(), None)
         return server._reply(request, solvers)
 
-    monkeypatch.setattr(SolverProcess, "call", call)
+    monkeypatch.setattr(SolverProcess, "call_once", call)
 
 
 def recorded_calls(monkeypatch: pytest.MonkeyPatch) -> list:
     """Return a list that gets each request from now on, with its reply."""
     calls = []
-    call = SolverProcess.call
+    call = SolverProcess.call_once
 
     def recording(process, request, *limits):
         reply = call(process, request, *limits)
         calls.append((request, reply))
         return reply
 
-    monkeypatch.setattr(SolverProcess, "call", recording)
+    monkeypatch.setattr(SolverProcess, "call_once", recording)
     return calls

@@ -30,6 +30,8 @@ from contextlib import closing
 from enum import Flag, auto
 from typing import NamedTuple
 
+from attrs import evolve
+
 from modelcheck.checking.deciding import Deciding
 from modelcheck.checking.monitor import SearchMonitor
 from modelcheck.checking.options import CheckOptions
@@ -38,6 +40,7 @@ from modelcheck.core.results.check_result import CheckResult
 from modelcheck.core.results.phase import Phase
 from modelcheck.language.loading.long_chains import rejecting_long_chains
 from modelcheck.support.deadline import Deadline
+from modelcheck.support.lost_calls import lost_calls
 
 
 class May(Flag):
@@ -279,6 +282,7 @@ def decide(
     """
     monitor = monitor or SearchMonitor()
     work = Deciding(check, options, monitor, label or check.name, deadline or Deadline(), decide)
+    lost_before = lost_calls()
     with closing(work):
         work.start()
         position = 0
@@ -290,4 +294,5 @@ def decide(
             elif is_due:
                 work.take_turn(row.phase, row.run, may_hold=May.HOLD in row.may)
             position += -row.alternates if row.alternates and row.is_due(work) else 1
-        return work.final_result()
+        result = work.final_result()
+    return evolve(result, lacked_solver=True) if lost_calls() > lost_before else result

@@ -30,9 +30,10 @@ or a 6, and after 7, the open queries of all proof steps so far get their furthe
    result  lemmas that later proof steps assume. One that is not proved is dropped
 4. Induction (`table.py`)
    when    the proof step is `by induction`, or has the lemmas of one `by rank`
-   budget  a first round of little work for every query. The three further rounds add strategies
-           and finite instances, up to 1,000,000 units for a query; the last two run only while
-           nothing has failed. The first sign of a false goal starts one search of 30,000 states
+   budget  a first round of cheap attempts for every query. The four further rounds add strategies,
+           finite instances and split goals, up to 2,000,000 units for a query; the last two run
+           only while nothing has failed.
+           The first sign of a false goal starts one search of 30,000 states
    result  the proof step is proved, `not inductive`, `violated` or `unknown`. Later ones assume it
            in any case, and are `conditional` unless it is proved
 5. Ranking functions (`engines/solver/rank`)
@@ -55,6 +56,9 @@ or a 6, and after 7, the open queries of all proof steps so far get their furthe
            invariant was left unproved and is not assumed, only a plain induction
    result  as 4. Unless it is proved, the other proof steps are `conditional` at best
 
+With `--cache`, an induction of 4 or 7 that an earlier run has proved is not encoded again, and 9,
+11 and 12 are not repeated if they have found nothing in the same proof.
+
 `--only` leaves out what it does not name in 4 to 7, and ends the proof here, at best as `unknown`.
 
 8. Sizes and limits (`engines/solver/assumed_sizes.py`, `fixed_limits.py`)
@@ -68,7 +72,7 @@ or a 6, and after 7, the open queries of all proof steps so far get their furthe
    result  nothing, or Disagreement, which is a bug of ours
 10. The explanation (`explanation.py`)
    when    in place of 8 and 9, if a query is open, or a proof step not `by rank` is `unknown`
-   budget  the search of 30,000 states, the early report, and the third round. Then searches of
+   budget  the search of 30,000 states, the early report, and the fourth round. Then searches of
            small instances and at the sizes of the checks, each 500,000 states or 10 processor
            seconds. If they find no run: a lemma to suggest for a counterexample, with the work of
            the proof so far or 450,000 units, and larger instances unless it completes the proof
@@ -106,6 +110,7 @@ from collections.abc import Callable, Iterable
 
 from attrs import evolve
 
+from modelcheck.core.analysis.fingerprint import digest
 from modelcheck.core.model.proof import Proof
 from modelcheck.core.model.settings import Settings, SettingsLike, as_names
 from modelcheck.core.results.proof import Interrupted, ProofResult, ProofResults, ProofVerdict
@@ -214,6 +219,10 @@ def _decide_one(
     result = prove(proof, finite, models, options, progress, early, scopes)
     if result.verdict is not ProofVerdict.PROVED or not options.self_check:
         return result
+    memory = options.new_memory()
+    key = _key_of_checks(file, proof, settings)
+    if (unfinished := memory.recall(key)) is not None:
+        return evolve(result, unfinished_checks=tuple(unfinished))
     started = time.monotonic()
     try:
         with options.stopping():
@@ -228,4 +237,13 @@ def _decide_one(
         result = evolve(result, stopped=ProofStop(options.why_raised(error), LateStage.CHECKS))
         if isinstance(error, KeyboardInterrupt):
             raise Interrupted(result) from None
+    has_gaps = result.failing_checks or result.untriggered
+    if result.verdict is ProofVerdict.PROVED and not (has_gaps or options.deadline.is_over()):
+        memory.keep(key, result.unfinished_checks)
     return evolve(result, seconds=result.seconds + time.monotonic() - started)
+
+
+def _key_of_checks(file: File, proof: Proof, settings: Settings) -> list[str]:
+    """Return all that 11 and 12 depend on. Comments count, since one may accept a gap."""
+    texts = (source.text for source in file.resolved.sources)
+    return ["checks", proof.name, str(settings), digest((proof.model, proof.steps)), *texts]

@@ -113,7 +113,10 @@ def _search(check: Check, options: ProofOptions) -> Outcome:
 
     Only counts of whole levels are used. They are the same on every machine and for any threads.
     """
-    variants = Variants(SearchOptions(limits=BUDGET, threads=options.threads), options.deadline)
+    searching = SearchOptions(
+        limits=BUDGET, threads=options.threads, cache=options.cache, caches_unfinished=True
+    )
+    variants = Variants(searching, options.deadline)
     outcome = variants.find_violation(check)
     work_left = _MOST_WORK
     # A limit on states also counts those that symmetry reduction skips, and their share grows with
@@ -188,9 +191,10 @@ def _violated(
     model = outcome.check.model
     instance = tuple((name, value_text(value)) for name, value in model.settings.values.items())
     run = as_counterexample(instance, model, violation)
+    result = evolve(result, violated_check=outcome.check.name)
     reason = (
-        "the solver has proved this under the proof's own settings and assumptions, but it fails "
-        f"in the check `{outcome.check.name}`, which these exclude; run `{command}`"
+        f"it fails in the check `{outcome.check.name}`, which the proof's own settings and "
+        f"assumptions exclude; run `{command}`"
     )
 
     def violated(step: StepResult) -> StepResult:

@@ -34,14 +34,15 @@ def untriggered_goals(
     If no check has the goal, the instances of the self-check stand in for the checks.
     """
     checking = CheckOptions(vacuity="off", tries_neighbours=False).with_search(
-        threads=options.threads, limits=Limits(memory=options.most_bytes)
+        threads=options.threads, limits=Limits(memory=options.most_bytes), cache=options.cache
     )
 
     def whole(check: Check) -> Outcome:
         return decide(check, checking, deadline=options.deadline)
 
     # The short searches are bounded by their states, as those of the self-check are.
-    variants = Variants(checking.search, options.deadline).with_options(limits=Limits())
+    variants = Variants(checking.search, options.deadline)
+    variants = variants.with_options(limits=Limits(), caches_unfinished=True)
     search = TriggerSearch(file, variants, whole)
     goals = {name for step in proof.steps for name in step.names}
     for name, at in needing_triggers(proof.model, goals):

@@ -43,6 +43,7 @@ class CheckResult(Outcome):
     file_warnings      the warnings about the file, if `modelcheck.check` has run this check alone.
                        A vacuity error among them makes this result fail
     vacuity_gap        set if that call made vacuity an error, but a limit prevented its analysis
+    lacked_solver      true if the solver's process has failed, so that another run may differ
     """
 
     causes: tuple[Causes, ...] | None = None
@@ -58,6 +59,7 @@ class CheckResult(Outcome):
     skipped: tuple[Gap, ...] = ()
     file_warnings: tuple[Diagnostic, ...] = ()
     vacuity_gap: Gap | None = None
+    lacked_solver: bool = False
 
     @classmethod
     def of(cls, outcome: Outcome) -> CheckResult:

@@ -60,6 +60,20 @@ class ProofVerdict(Enum):
 
 
 @frozen
+class OpenPart:
+    """The part of a split goal at which the solver has got stuck. Later parts were not tried.
+
+    term        the expression that is to be shown; None if it is the whole conjunct
+    field       if that is an equation of records, the field that is compared
+    conditions  conditions of the action or the goal, each with the value that it has in this part
+    """
+
+    term: Term | None
+    field: str | None
+    conditions: tuple[tuple[Term, bool], ...]
+
+
+@frozen
 class QueryResult:
     """The result of one solver query in a proof.
 
@@ -72,6 +86,7 @@ class QueryResult:
     For an "unknown", `was_searched` says that small instances were searched and no counterexample
     was found. `needs` has the other conjuncts of goals and lemmas from which it follows in those
     instances, and `inductive_at` the largest instances in which the solver has proved it.
+    `part` is what has stayed open when the goal was split.
 
     `is_cached` says that "proved" is the answer of an earlier run.
     """
@@ -86,6 +101,7 @@ class QueryResult:
     needs: tuple[Term, ...] = field(default=(), eq=False, repr=False)
     inductive_at: tuple[tuple[tuple[str, str], ...], ...] = field(default=(), eq=False)
     is_cached: bool = field(default=False, eq=False)
+    part: OpenPart | None = field(default=None, eq=False, repr=False)
 
 
 class Reach(Enum):
@@ -251,6 +267,7 @@ class StepResult:
     suggestion       for the first proof step that is not inductive: a lemma that helps
     suggestion_cut_off  true if the search for that lemma ended at its limit without one that
                      completes the proof step
+    has_seen_violation  for `inference`: true if it has seen a run violate a claim, but has no trace
     """
 
     proof_step: ProofStep
@@ -266,6 +283,7 @@ class StepResult:
     lemma: Invariant | None = field(default=None, repr=False)
     suggestion: Suggestion | None = None
     suggestion_cut_off: bool = False
+    has_seen_violation: bool = False
 
     @property
     def is_proved(self) -> bool:
@@ -347,6 +365,8 @@ class ProofResult(PublicResult):
     unfinished_checks  the other checks that it does not cover, unless their search was complete
     waivers         the names of the gaps that the user accepts
     only            the goals, lemmas and actions to which the user has restricted the work, if any
+    violated_check  for a default proof whose claim is proved: a check outside its scope that fails.
+                    The verdict is then VIOLATED, and the counterexample is from that check
     """
 
     proof: Proof
@@ -366,6 +386,7 @@ class ProofResult(PublicResult):
     fixed_limits: FixedLimits = FixedLimits()
     untriggered: tuple[Gap, ...] = ()
     added_sizes: tuple[SizeCondition, ...] = ()
+    violated_check: str | None = None
 
     @property
     def steps(self) -> tuple[StepResult, ...]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from enum import StrEnum
 from typing import override
 
@@ -15,7 +16,8 @@ class Cutoff(StrEnum):
     OUT_OF_MEMORY = "the memory limit was reached"
     INTERRUPTED = "it was interrupted"
     STALLED = "the solver stalled, and was stopped by a limit on processor time"
-    DIED = "the solver's process could not be started, has crashed, or was killed by the system"
+    DIED = "the solver's process has crashed or was killed by the system, also after a restart"
+    NOT_STARTED = "the solver's process could not be started"
 
 
 class Omission(StrEnum):
@@ -46,4 +48,6 @@ class ProofStop:
 
     @override
     def __str__(self) -> str:
+        if self.cause is Cutoff.NOT_STARTED:
+            return f"{self.cause} with `{sys.executable}`, which `sys.executable` names"
         return str(self.cause) if self.stage is None else f"{self.cause} {self.stage}"

@@ -87,14 +87,11 @@ class Explanation:
         result = list(self.decision.step_results())[self.decision.number]
         self.failures[self.decision.number] = explained_failure(result, prover, failed)
 
-    def explain_inference(self, result: StepResult, violated_at: Mapping[str, int] | None) -> None:
-        """Look for a false goal, which spares the later proof steps their searches for lemmas.
-
-        violated_at  the sizes at which inference has seen a run violate a claim, if it has
-        """
+    def explain_inference(self, result: StepResult) -> None:
+        """Look for a false goal, which spares the later proof steps their searches for lemmas."""
         self.failures[self.decision.number] = result
         self._search_small_instances()
-        self._search_larger_instances([] if violated_at is None else [violated_at])
+        self._search_larger_instances([])
 
     def explain_failure(self, early: Callable[[ProofResult], None] | None) -> None:
         """Report the open queries, then look for a violating run or a lemma that explains them."""
@@ -138,8 +135,9 @@ class Explanation:
             _, example = first
             # A counterexample to induction may become reachable when every size is one larger.
             also = [*also, {name: size + 1 for name, size in example.sizes}]
-        larger = scopes(self.task.proof, self.task.instances, also=list(also))
+        larger = scopes(self.task.proof, self.task.instances, also=[*also, *self.task.violated_at])
         self.violations.search_instances(larger)
+        self.violations.repeat_random_runs()
         self.check_agreement()
 
     def _suggest(self) -> bool:

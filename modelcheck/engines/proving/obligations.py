@@ -5,21 +5,34 @@ It builds the queries and asks the solver itself. A caller only chooses their or
 
 from __future__ import annotations
 
-from collections.abc import Container, Generator, Iterable, Iterator
+from collections.abc import Callable, Container, Generator, Iterable, Iterator
 from contextlib import closing
 from functools import cached_property
 
-from attrs import Factory
+from attrs import Factory, astuple
 
 from modelcheck.core.model.model import Action, Invariant
 from modelcheck.core.model.proof import NO_RUNTIME_ERRORS, ProofStep
 from modelcheck.core.results.proof import ProofVerdict, QueryResult, StepResult
+from modelcheck.core.results.query_subject import (
+    BaseCase,
+    BaseStep,
+    Consequence,
+    InductiveStep,
+    Subject,
+)
+from modelcheck.engines.solver.by_parts import ask_by_parts
 from modelcheck.engines.solver.induction import Induction
 from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.queries import ask, ask_all, ask_by_cases
 from modelcheck.engines.solver.query import Answer, Query
 from modelcheck.engines.solver.task import Task
 from modelcheck.support.lazy_attrs import define
+
+_SUBJECTS: dict[str, Callable[..., Subject]] = {
+    kind.__name__: kind for kind in (BaseCase, BaseStep, InductiveStep, Consequence)
+}
+"""Those of the queries of an induction. Each has one field."""
 
 
 @define(eq=False)
@@ -57,6 +70,33 @@ class Obligations:
         """The verdict so far, with the queries that are proved."""
         verdict = ProofVerdict.PROVED if self.is_proved else ProofVerdict.UNKNOWN
         return StepResult(self._step, verdict, tuple(self.proved))
+
+    def recall(self) -> bool:
+        """Replace `queries` if an earlier run has proved this very induction; true if it has.
+
+        That saves encoding it, which takes longer than looking up the answers.
+        """
+        memory = self._task.options.memory
+        if memory is None or self._task.certificate is not None:
+            return False
+        if (kept := memory.recall(self._key)) is None:
+            return False
+        for kind, detail, name, conjunct in kept:
+            about = _SUBJECTS[kind](detail)
+            self.proved.append(QueryResult(about, name, conjunct, "proved", is_cached=True))
+        self._has_all_queries = True
+        return True
+
+    def keep(self) -> None:
+        """Let later runs `recall` this induction if it is proved, after `queries` and no others."""
+        if self.is_proved and (memory := self._task.options.memory) is not None:
+            own = (query for query in self.proved if type(query.about).__name__ in _SUBJECTS)
+            rows = [(type(q.about).__name__, *astuple(q.about), q.name, q.conjunct) for q in own]
+            memory.keep(self._key, rows)
+
+    @property
+    def _key(self) -> tuple[str, str]:
+        return "induction", self.induction.fingerprint
 
     def is_pending(self, query: Query) -> bool:
         """Return true if the proof step still needs this query."""
@@ -106,6 +146,12 @@ class Obligations:
             if (answer := ask_by_cases(query, options)).status != "unsat":
                 return
             self._record(query, answer, derives=False)
+
+    def ask_by_parts(self, query: Query, options: ProofOptions) -> Answer:
+        """Ask a pending query with its goal split into parts."""
+        if (answer := ask_by_parts(query, options)).status == "unsat":
+            self._record(query, answer, derives=False)
+        return answer
 
     def ask_without(self, query: Query, left_out: Container[int], options: ProofOptions) -> None:
         """Ask a query without the assertions at these indices. That can only make it harder."""

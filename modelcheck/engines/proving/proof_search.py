@@ -16,6 +16,7 @@ from modelcheck.core.model.model import (
     Claim,
     Expectation,
     ExpectError,
+    ExpectHolds,
     ExpectProperty,
     Invariant,
     Liveness,
@@ -30,8 +31,11 @@ from modelcheck.core.results.progress import Progress
 from modelcheck.core.results.proof import Counterexample, Reach
 from modelcheck.core.results.reasons import Evaluated, Where
 from modelcheck.engines.native.options import SearchOptions
+from modelcheck.engines.native.simulation.simulate import SimulationOptions
 from modelcheck.engines.search.dispatch import search
 from modelcheck.engines.search.exit_results import without_exits
+from modelcheck.engines.search.native import rejecting_uncompiled
+from modelcheck.engines.search.simulate import simulate
 from modelcheck.engines.solver.instances import with_capacities
 from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.support.callbacks import ignore
@@ -44,6 +48,9 @@ Here `seconds` is processor time, and only matters where a single state is very 
 
 _REFERENCE_LIMITS = Limits(states=200, seconds=0.3)
 """Roughly what the reference engine can search in the time that compiling the model takes."""
+
+_RANDOM_RUNS = SimulationOptions(runs=200_000, steps=100)
+"""A hundred times as many runs as the search for lemmas makes, and as long as those."""
 
 
 def search_instance(
@@ -118,6 +125,17 @@ def _search(
         if is_enough or not outcome.limits or INTERRUPTION in outcome.limits:
             break
     return outcome
+
+
+def simulate_model(model: Model, options: ProofOptions) -> Outcome | None:
+    """Make random runs of a finite model until one violates a property; None if none can begin."""
+    check = Check("scope", evolve(model, stops=Truth(True)), (ExpectHolds(),))
+    deadline = options.deadline.within_processor_time(LIMITS.seconds)
+    try:
+        with rejecting_uncompiled():
+            return simulate(check, evolve(_RANDOM_RUNS, threads=options.threads), deadline).outcome
+    except SpecError:
+        return None
 
 
 def model_to_search(instance: Proof, budgets: Mapping[str, int | None]) -> Model:

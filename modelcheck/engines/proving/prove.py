@@ -3,7 +3,7 @@
 `decision.py` decides what is proved, and `modelcheck/proving/decide.py` lists all the work. The
 choices here only affect how soon the user has an answer:
 
-- Every proof step by induction first gets a table in which each query has had little work
+- Every proof step by induction first gets a table in which each query has had cheap attempts
   (`table.py`). Open queries are retried afterwards, and only while the proof may still succeed.
 - So that one failure does not cause many more, a proof step assumes the earlier inductions even if
   they are open. It is then `conditional` at best.
@@ -14,7 +14,7 @@ choices here only affect how soon the user has an answer:
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Sequence
 from ctypes import ArgumentError
 
 from attrs import evolve
@@ -94,6 +94,8 @@ def prove(
         raise Interrupted(explanation.result(options.why_raised(error))) from None
     finally:
         run.hints.save()
+        for table in explanation.tables.values():
+            table.obligations.keep()
         if certificate is not None:
             certificate.close()
     return explanation.result(options.cutoff if options.deadline.has_expired else None)
@@ -140,7 +142,7 @@ class _Run:
             self.explanation.explain_ranking(*failure)
 
     def _fill_table(self, step: ProofStep) -> Table:
-        """Create the table of the current proof step, and ask each query with little work."""
+        """Create the table of the current proof step, and give each query its cheap attempts."""
         violations = self.explanation.violations
         table = Table(self.task, step, self.decision.obligations(), violations, self.hints)
         self.explanation.tables[self.decision.number] = table
@@ -155,10 +157,11 @@ class _Run:
 
     def _retry(self, tables: Sequence[Table], has_run: Callable[[], bool]) -> None:
         """Examine the open queries, and then give them more work while the proof may succeed."""
-        for effort in (SolverEffort.MORE, SolverEffort.REST, SolverEffort.ALL):
+        always = SolverEffort.LITTLE, SolverEffort.MORE
+        for effort in (*always, SolverEffort.REST, SolverEffort.ALL):
             for table in tables:
                 fails = has_run() or any(other.fails for other in tables)
-                if effort is SolverEffort.MORE or not fails:
+                if effort in always or not fails:
                     table.go_on(effort, fails)
 
     def _assumptions_are_proved(self) -> bool:
@@ -171,14 +174,14 @@ class _Run:
     def _try_inference(self, step: ProofStep) -> None:
         if not self._assumptions_are_proved() or self._is_proved_without_inference():
             return
-        result, violated_at = self._infer(step)
+        result = self._infer(step)
         if result.is_proved:
             if self.decision.confirm_inference(result):
                 return
             result = StepResult(step, ProofVerdict.UNKNOWN, (), reason=_NOT_CONFIRMED)
-        self.explanation.explain_inference(result, violated_at)
+        self.explanation.explain_inference(result)
 
-    def _infer(self, step: ProofStep) -> tuple[StepResult, Mapping[str, int] | None]:
+    def _infer(self, step: ProofStep) -> StepResult:
         decision = self.decision
         return prove_by_inference(self.task, step, decision.assumed, decision.prove_election)
 
@@ -212,6 +215,6 @@ class _Run:
         self._retry_open_queries()
         if may_infer and table.broken and not self.explanation.violations.found:
             step = evolve(step, method="inference", k=1)
-            result, _ = self._infer(step)
+            result = self._infer(step)
             if result.is_proved and decision.confirm_inference(result):
                 del self.explanation.tables[decision.number]  # it only lacked the inferred lemmas

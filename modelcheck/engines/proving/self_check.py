@@ -49,8 +49,9 @@ def self_check(
     Cost: one short query, and searches of the smallest instance, of the one of size 2, and of one
     with three members. Returns early at the deadline of the options.
 
-    If `--watch` has done this before and only lemmas were edited since, the searches would show
-    nothing new about the goals. The lemmas then get one search that needs no compilation.
+    With `--cache`, the searches are not repeated for an unchanged proof. If only lemmas were edited
+    since, there or under `--watch`, the searches would show nothing new about the goals. The lemmas
+    then get one search that needs no compilation.
     """
     proof = task.proof
     options = task.options
@@ -58,9 +59,13 @@ def self_check(
     if engine.refutes_initial_state(proof, alive, options):
         raise Disagreement(f"the solver rejects the initial states of {_named(proof, alive)}")
     memory = options.memory or Memory()
-    # Only a memory that `is_kept` across edits, as by `--watch`, can meet this proof again.
-    subject = _subject(proof) if memory.is_kept else None
-    is_repeated = subject in memory.done
+    subject = lemmas_key = None
+    if memory.is_kept:  # no other can meet this proof again
+        subject = "self-check", _subject(proof)
+        lemmas_key = *subject, digest((proof.steps, tuple(built_in)))
+        if memory.recall(lemmas_key):
+            return
+    is_repeated = subject is not None and (subject in memory.done or memory.recall(subject))
     searched: Iterable[tuple[dict[str, int], Proof]] = small_instances(proof, task.instances)
     if is_repeated:
         searched = list(extreme_scopes(proof, task.instances))[-1:]
@@ -77,8 +82,10 @@ def self_check(
             if result.failure is not None:
                 what = f"a step has the runtime error `{result.kind}`"
             raise Disagreement(f"the solver proves it, but {what} in {_named(proof, sizes)}")
-    if subject is not None and not options.deadline.is_over():
+    if subject and lemmas_key and not options.deadline.is_over():
         memory.done.add(subject)
+        memory.keep(subject, content=True)
+        memory.keep(lemmas_key, content=True)
 
 
 def _subject(proof: Proof) -> str:

@@ -11,14 +11,16 @@ action. One that is not proved is *open*. An open query may also be:
 
 The solver proves a true query quickly or not at all, and seldom shows that one is false. A small
 instance shows that at once. So the work is done in rounds, and the table is reported as soon
-as the second has shown that the proof fails:
+as the third has shown that the proof fails. All proof steps get a round before any gets the next.
 
-1. `SolverEffort.LITTLE`: every query is asked with little work.
-2. `SolverEffort.MORE`: the open ones get counterexamples from small instances, a little more work,
-   or attempts with only the hypotheses that typical instances need.
-3. `SolverEffort.REST`: what has no answer gets the same from further instances, and the solver's
+1. `SolverEffort.LEAST`: every query goes to the shared solver, whole and then split once. It also
+   gets the strategy that has proved it in an earlier run.
+2. `SolverEffort.LITTLE`: the open ones are asked with little work.
+3. `SolverEffort.MORE`: they get counterexamples from small instances, a little more work, attempts
+   with only the hypotheses that typical instances need, or are split as far as needed.
+4. `SolverEffort.REST`: what has no answer gets the same from further instances, and the solver's
    other strategies.
-4. `SolverEffort.ALL`: the rest gets the largest instances, and the time of `--query-seconds`.
+5. `SolverEffort.ALL`: the rest gets the largest instances, and the time of `--query-seconds`.
 
 Every limit here counts work, not time. The shared solver gets its queries in one order, however
 many threads make the other attempts, because its answers depend on what it was asked before.
@@ -34,7 +36,13 @@ from math import inf
 from attrs import Factory, evolve, field
 
 from modelcheck.core.model.proof import ProofStep
-from modelcheck.core.results.proof import Counterexample, ProofVerdict, QueryResult, StepResult
+from modelcheck.core.results.proof import (
+    Counterexample,
+    OpenPart,
+    ProofVerdict,
+    QueryResult,
+    StepResult,
+)
 from modelcheck.core.results.proof_stop import Cutoff
 from modelcheck.core.results.query_subject import BaseCase, InductiveStep, Subject
 from modelcheck.engines.proving.hints import StrategyHints
@@ -55,6 +63,7 @@ from modelcheck.engines.solver.formulas.symbols import Unsupported
 from modelcheck.engines.solver.memory import Memory
 from modelcheck.engines.solver.needed_conjuncts import NeededConjuncts
 from modelcheck.engines.solver.no_answer import Unsolved
+from modelcheck.engines.solver.open_part import open_part
 from modelcheck.engines.solver.options import ProofOptions, SolverEffort
 from modelcheck.engines.solver.query import Answer, Query
 from modelcheck.engines.solver.steps import SLOTS
@@ -98,7 +107,8 @@ class Table:
     _exact: Examples = field(init=False)
     _needed: NeededConjuncts = field(init=False)
     _few_have_helped: bool = field(default=False, init=False)
-    """Whether the last query that the second round has proved had hypotheses left out."""
+    """Whether the last query that the round `MORE` has proved had hypotheses left out."""
+    _open_parts: dict[Query, OpenPart | None] = field(factory=dict, init=False)
     _rounds: set[SolverEffort] = field(factory=set, init=False)
 
     def __attrs_post_init__(self) -> None:
@@ -147,6 +157,7 @@ class Table:
         return evolve(
             result,
             was_searched=query in self._searched,
+            part=self._open_parts.get(query) if result.answer == "unknown" else None,
             needs=self._needed.conjuncts(query),
             inductive_at=self._inductive_at(query) if result.answer == "unknown" else (),
         )
@@ -179,27 +190,41 @@ class Table:
     # --- the rounds ---
 
     def fill(self, selected: QueryFilter) -> None:
-        """Ask every selected query with little work."""
-        goals = {goal.name for goal in self.proof_step.goals}
+        """Give every selected query the attempts that take a fraction of a second."""
+        if not selected.is_partial and self.obligations.recall():
+            self._asking = None
+            return
         wanted = (q for q in self.obligations.queries() if selected.has_query(self.proof_step, q))
         try:
             self._try_consequences()
-            for is_goal, queries in groupby(wanted, lambda query: query.name in goals):
-                if is_goal:
-                    for query in queries:
-                        self._ask_about_goal(query)
-                else:
-                    list(self._unproved(queries, self._options_for(SolverEffort.LITTLE)))
+            for query in wanted:
+                self._ask_cheaply(query)
         except Unsupported as unsupported:
             self._unsupported = unsupported.reason  # later rounds would meet the same construct
         else:
             self.task.options.check_time()
             self._asking = None
 
-    def _ask_about_goal(self, query: Query) -> None:
-        """Ask a query. If it is hard, try to derive its goal, which spares the other queries."""
+    def _ask_cheaply(self, query: Query) -> None:
         if self._is_proved_with(query, SolverEffort.LEAST):
             return
+        if self.hints.strategy_for(query) is not None:
+            one_attempt = evolve(self._options_for(SolverEffort.LITTLE), work=1, threads=1)
+            if not list(self._unproved([query], one_attempt)):
+                return
+        self._is_proved_by_parts(query, SolverEffort.LEAST)
+
+    def _ask_with_little_work(self) -> None:
+        goals = {goal.name for goal in self.proof_step.goals}
+        for is_goal, queries in groupby(self._unanswered(), lambda query: query.name in goals):
+            if is_goal:
+                for query in queries:
+                    self._ask_about_goal(query)
+            else:
+                list(self._unproved(queries, self._options_for(SolverEffort.LITTLE)))
+
+    def _ask_about_goal(self, query: Query) -> None:
+        """Ask a hard query. Also try to derive its goal, which spares the other queries."""
         options = self._options_for(SolverEffort.LITTLE)
         if any(i.lemma and i.name == query.name for i in self.obligations.induction.invariants):
             options = evolve(options, work=_SHORTCUT_WORK)  # lemmas seldom follow from earlier ones
@@ -214,7 +239,9 @@ class Table:
         """
         if effort not in self._rounds:
             self._rounds.add(effort)
-            if effort is SolverEffort.MORE:
+            if effort is SolverEffort.LITTLE:
+                self._ask_with_little_work()
+            elif effort is SolverEffort.MORE:
                 self._examine(proof_fails)
             elif effort is SolverEffort.REST:
                 self._retry()
@@ -242,7 +269,7 @@ class Table:
             else:
                 self.task.options.check_time()  # the deadline may have ended that search
                 self._searched.add(query)
-                if is_hopeful:
+                if is_hopeful and not self._is_proved_by_parts(query, SolverEffort.BOUNDED):
                     self._derive(query.name, SolverEffort.LITTLE)
 
     def _retry(self) -> None:
@@ -255,6 +282,8 @@ class Table:
         for query in self._unproved(self._unanswered(), self._options_for(SolverEffort.REST)):
             self.violations.search_briefly()  # this is how the solver answers for a false goal
             self._derive(query.name, SolverEffort.REST)
+        for query in self._unanswered():
+            self._is_proved_by_parts(query, SolverEffort.USUAL)
 
     def _finish(self) -> None:
         """Give the queries without an answer all strategies, and more instances."""
@@ -315,6 +344,15 @@ class Table:
             return False
         self._few_have_helped = self._is_proved_with_few_hypotheses(query)
         return self._few_have_helped
+
+    def _is_proved_by_parts(self, query: Query, effort: SolverEffort) -> bool:
+        """Split the goal of a query. If a part gets no answer, keep its name for the report."""
+        if effort is not SolverEffort.LEAST:
+            self.task.on_progress(f"trying {query.name} part by part ({query.about})")
+        answer = self.obligations.ask_by_parts(query, self._options_for(effort))
+        if answer.open_case is not None:
+            self._open_parts[query] = open_part(self.obligations.induction, query, answer.open_case)
+        return answer.status == "unsat"
 
     def _is_proved_with_few_hypotheses(self, query: Query) -> bool:
         """Ask a query with several guesses at the hypotheses that it needs, the cheapest first."""

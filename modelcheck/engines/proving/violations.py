@@ -32,6 +32,7 @@ from modelcheck.engines.proving.proof_search import (
     is_exhaustive,
     model_to_search,
     search_model,
+    simulate_model,
 )
 from modelcheck.engines.solver.counterexample import SMALL, Example, scopes
 from modelcheck.engines.solver.instances import searchable
@@ -142,6 +143,24 @@ class Violations:
                 if outcome is not None and not outcome.complete:
                     too_large.append(sizes)
 
+    def repeat_random_runs(self) -> None:
+        """Make random runs where the search for lemmas has seen a violation, until one is found.
+
+        Such an instance is often too large for a search to reach the violation.
+        """
+        while self.task.violated_at and not self.found and not self.task.options.deadline.is_over():
+            sizes = self.task.violated_at.pop()
+            whole = self.task.instances(sizes)
+            if whole is None or (instance := searchable(whole)) is None:
+                continue
+            shown_sizes = self.task.proof.shown(sizes)
+            self.task.on_progress(f"making random runs of {_label(shown_sizes)}")
+            model = model_to_search(instance, {})
+            tested, conjuncts = self._by_conjunct(model, ())
+            names = [*conjuncts, NO_RUNTIME_ERRORS.name]
+            if (outcome := simulate_model(tested, self.task.options)) is not None:
+                self.add(_runs(shown_sizes, model, outcome, names, conjuncts, self._false_names))
+
     def _needs_more_faults(self, check: CheckScope) -> bool:
         """Return true if the check allows a fault more often than the proof does."""
         for action in self.task.proof.model.actions:
@@ -175,7 +194,7 @@ class Violations:
         if instance is None or (key := (sizes, budgets, instance.capacities)) in self._finished:
             return None
         shown_sizes = self.task.proof.shown(sizes)
-        label = ", ".join(f"{name} = {size}" for name, size in shown_sizes)
+        label = _label(shown_sizes)
         interruptions: list[KeyboardInterrupt] = []
         deadline = self.task.options.deadline.interrupted_by(lambda: interruptions)
         options = evolve(self.task.options, deadline=deadline)
@@ -276,6 +295,10 @@ def _runs(
                 reach=Reach.REACHABLE,
             )
             yield evolve(met, result=evolve(error, reason=evolve(error.reason, name=name)))
+
+
+def _label(shown_sizes: Iterable[tuple[str, str]]) -> str:
+    return ", ".join(f"{name} = {size}" for name, size in shown_sizes)
 
 
 def _covers(sizes: _Sizes, other: _Sizes) -> bool:

@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from functools import partial
 from itertools import count
 from typing import Any, cast
 from weakref import finalize
 
 import z3
 
+from modelcheck.core.results.proof_stop import Cutoff
 from modelcheck.engines.solver.formulas.algebra import NUMBER, TRUTH, Expr, applied, term_of
-from modelcheck.engines.solver.no_answer import NoAnswer, SolverDied, Unsolved, from_z3
+from modelcheck.engines.solver.no_answer import NoAnswer, SolverEnded, Unsolved, from_z3
 from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.process.calls import Change, IncrementalCheck, Reply, Values
 from modelcheck.engines.solver.process.client import Ended, current_process
@@ -54,6 +56,8 @@ class Incremental:
         self._assumptions: dict[int, tuple[int, Any]] = {}
         """By its address: the number that an assumption has in the process, and itself."""
         self._core: list[Any] = []
+        self._checked: tuple[list[tuple[list[Any], int]], tuple[Any, ...]] = [], ()
+        """Of the last `check`: each scope with its length at that time, and the assumptions."""
         finalize(self, self._process.unused.append, self._number)
 
     def limit_work(self, work: int | None) -> None:
@@ -93,10 +97,12 @@ class Incremental:
         deadline = self._options.deadline.within(self._options.seconds)
         reply: Reply | Ended = Ended.CANCELLED
         if not deadline.has_expired:
-            life, request = self._process.life, self._request(assumptions)
+            request = partial(self._request, assumptions)
             reply = self._process.call(request, self._work, deadline.is_over)
-            self._life = life
-        self.has_stalled = reply in (Ended.STALLED, Ended.DIED)
+            if isinstance(reply, Reply):
+                self._life = self._process.life
+        self._checked = [(scope, len(scope)) for scope in self._scopes], assumptions
+        self.has_stalled = isinstance(reply, Ended) and reply is not Ended.CANCELLED
         if isinstance(reply, Ended):
             self.reason = self._options.why_ended(reply)
             return self.status
@@ -108,7 +114,7 @@ class Incremental:
         return self.status
 
     def _request(self, assumptions: tuple[Any, ...]) -> IncrementalCheck:
-        # Until the call has returned, `_life` is None: after an exception, all is sent again.
+        # Until the call has a reply, `_life` is None: after a failure, all is sent again.
         if self._life is not self._process.life:
             self._process.unused.append(self._number)
             self._assumptions = {}
@@ -141,14 +147,33 @@ class Incremental:
     def values(self) -> Mapping[str, int]:
         """Return by name the constants of the last `check`'s model, or of its guess at one.
 
-        Raises OutOfTime at the deadline, and SolverDied if the process has ended otherwise.
+        If the process has ended since, a new one repeats that check. Raises OutOfTime at the
+        deadline, and SolverEnded if that fails too.
         """
-        reply: Reply | Ended = Ended.DIED
-        if self._life is self._process.life:
-            reply = self._process.call(Values(self._number), None, self._options.deadline.is_over)
-        if isinstance(reply, Ended):
-            raise OutOfTime if self._options.deadline.is_over() else SolverDied
-        return reply.values
+        if (values := self._read_values()) is not None:
+            return values
+        again = Incremental(self._options, self._z3_options, simple=self._is_simple)
+        again.limit_work(self._work)
+        scopes, assumptions = self._checked
+        again.add(*(formula for scope, length in scopes for formula in scope[:length]))
+        if again.check(*assumptions) == self.status and not isinstance(again.reason, Cutoff):
+            values = again._read_values()
+        if values is None:
+            raise OutOfTime if self._options.deadline.is_over() else SolverEnded(Cutoff.DIED)
+        return values
+
+    def _read_values(self) -> Mapping[str, int] | None:
+        """Return the values if the process that has made the last check can still tell them."""
+        if self._life is not self._process.life:
+            return None
+        reply = self._process.call_once(Values(self._number), None, self._options.deadline.is_over)
+        return None if isinstance(reply, Ended) else reply.values
+
+    def no_answer(self) -> OutOfTime:
+        """Return the exception for a caller that cannot go on after an "unknown"."""
+        if self.has_stalled and isinstance(self.reason, Cutoff):
+            return SolverEnded(self.reason)
+        return OutOfTime()
 
     def model(self) -> z3.ModelRef:
         """Return the constants of the model that the last `check` found, for a `Decoder`."""

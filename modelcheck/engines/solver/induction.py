@@ -19,6 +19,7 @@ from functools import cached_property, partial
 
 from attrs import evolve, field
 
+from modelcheck.core.analysis.fingerprint import digest
 from modelcheck.core.model.model import Action, Invariant, StepProperty
 from modelcheck.core.model.proof import (
     NO_RUNTIME_ERRORS,
@@ -48,7 +49,7 @@ from modelcheck.engines.solver.formulas.algebra import (
     some,
 )
 from modelcheck.engines.solver.formulas.symbols import Sym
-from modelcheck.engines.solver.formulas.system import Transition, runtime_error
+from modelcheck.engines.solver.formulas.system import Transition, is_open, runtime_error
 from modelcheck.engines.solver.memory import Memory
 from modelcheck.engines.solver.query import Query
 from modelcheck.support.lazy_attrs import define, frozen
@@ -96,6 +97,14 @@ class Induction:
     def assumed_conjuncts(self) -> tuple[Term, ...]:
         """The conjuncts of the induction hypothesis. Every instance has them in this order."""
         return tuple(_parts((*self.known, *self.invariants)))
+
+    @property
+    def fingerprint(self) -> str:
+        """A digest of all that the queries are built from. Later proof steps are not in it."""
+        proof = self.proof
+        model = evolve(proof.model, properties=(), stops=None, declared_stops=None)
+        assumed = proof.axioms, proof.numbers, proof.nonempty_ranges, proof.fixed, self.known
+        return digest((model, is_open(proof.model), assumed, self.proof_step, self.strict))
 
     def queries(
         self, done: Container[tuple[str, int]] = (), actions: Iterable[Action] | None = None

@@ -15,7 +15,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from threading import RLock, local
 
-from modelcheck.engines.solver.process.client import free_memory
+from modelcheck.engines.solver.process.client import release
 from modelcheck.support.stopping import poll
 
 _POLL_SECONDS = 0.05
@@ -55,7 +55,7 @@ def holding_main_context() -> Iterator[None]:
         try:
             yield
         finally:
-            free_memory()
+            release()
     finally:
         _THREAD.has_lock = False
         # Ctrl-C can arrive just as `acquire` returns, so only the lock knows whether it was

@@ -93,6 +93,16 @@ class Memory:
         """Record a failed attempt that no deadline has ended."""
         self._failures[assertions, attempt] = failure
 
+    def recall(self, key: Sequence[str]) -> Any:
+        """Return what an earlier process has passed to `keep`; None if nothing is known."""
+        return None
+
+    def keep(self, key: Sequence[str], content: object) -> None:
+        """Store JSON data about finished work for later processes, as only a `StoredMemory` can.
+
+        key  the kind of the work, and all that it depends on besides our own code
+        """
+
     def latest[T](self, purpose: Hashable, version: object, make: Callable[[], T]) -> T:
         """Return the object that is kept for a purpose; `make` replaces one of another version."""
         if purpose not in self._latest or self._latest[purpose][0] != version:

@@ -25,8 +25,12 @@ class Z3Words(str):
 NoAnswer: TypeAlias = Cutoff | Unsolved | Z3Words
 
 
-class SolverDied(OutOfTime):
-    """The solver's process has ended during work that cannot go on without it."""
+class SolverEnded(OutOfTime):
+    """The solver's process has died or stalled, during work that cannot go on without its reply."""
+
+    def __init__(self, cause: Cutoff) -> None:
+        super().__init__()
+        self.cause = cause
 
 
 def from_z3(words: str) -> Unsolved | Z3Words:

@@ -12,8 +12,8 @@ from attrs import Factory, evolve, field
 
 from modelcheck.core.results.proof_stop import Cutoff
 from modelcheck.engines.solver.memory import Memory
-from modelcheck.engines.solver.no_answer import SolverDied
-from modelcheck.engines.solver.process.client import Ended, solvers_bytes
+from modelcheck.engines.solver.no_answer import SolverEnded
+from modelcheck.engines.solver.process.client import Ended, cannot_start, solvers_bytes
 from modelcheck.engines.solver.stored_memory import StoredMemory
 from modelcheck.engines.solver.strategies import GROUPS, Strategy
 from modelcheck.support.deadline import Deadline
@@ -163,10 +163,13 @@ class ProofOptions:
         return Memory(is_kept) if self.cache is None else StoredMemory(folder=self.cache)
 
     def watching_memory(self) -> ProofOptions:
-        """Return a copy for work that starts now, whose deadline also comes when memory is full."""
+        """Return a copy for work that starts now, whose deadline also comes when memory is full.
+
+        It also comes if the solver's process cannot be started.
+        """
         default = min(_MOST_BYTES, free_bytes() * 4 // 5)
         watch = MemoryWatch(self.most_bytes or default, children=solvers_bytes)
-        deadline = self.deadline.interrupted_by(watch.was_exceeded)
+        deadline = self.deadline.interrupted_by(watch.was_exceeded).interrupted_by(cannot_start)
         return evolve(self, deadline=deadline, memory_watch=watch)
 
     @property
@@ -181,14 +184,16 @@ class ProofOptions:
         is_interrupted = self.deadline.is_interrupted()
         if self.full_memory is not None:
             return Cutoff.OUT_OF_MEMORY
+        if cannot_start():
+            return Cutoff.NOT_STARTED
         if is_interrupted and self.deadline.reason.reason is not StopReason.SECONDS:
             return Cutoff.INTERRUPTED
         return Cutoff.TIME_UP
 
     def why_raised(self, error: BaseException) -> Cutoff:
         """Return the reason to give for work that OutOfTime or Ctrl-C has ended."""
-        if isinstance(error, SolverDied):
-            return Cutoff.DIED
+        if isinstance(error, SolverEnded):
+            return error.cause
         # `--total-seconds` raises KeyboardInterrupt too, but only once the deadline has passed.
         if isinstance(error, OutOfTime) or self.deadline.has_expired:
             return self.cutoff
@@ -201,6 +206,8 @@ class ProofOptions:
                 return Cutoff.STALLED
             case Ended.DIED:
                 return Cutoff.DIED
+            case Ended.NOT_STARTED:
+                return Cutoff.NOT_STARTED
             case Ended.CANCELLED:
                 return self.cutoff
 

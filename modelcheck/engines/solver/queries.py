@@ -14,13 +14,13 @@ import time
 from collections import deque
 from collections.abc import Generator, Iterable, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
-from functools import cached_property
 from threading import Event
 from typing import Any
 
 import z3
 from attrs import evolve
 
+from modelcheck.core.results.proof_stop import Cutoff
 from modelcheck.core.results.query_subject import Consequence
 from modelcheck.engines.solver.formulas.algebra import operands_of
 from modelcheck.engines.solver.formulas.finite_sets import COSTLY, PREFIX
@@ -58,6 +58,8 @@ class _CoreFinder:
     """
 
     strategy: Strategy
+    was_cut_off: bool = False
+    """Whether the last failure was that of the solver's process, and so says nothing."""
     _ready: tuple[Incremental, dict[int, tuple[Any, Any]]] | None = None
     """The solver, and by the address of each assertion that it has read, its switch and itself."""
 
@@ -80,6 +82,7 @@ class _CoreFinder:
         solver.push()
         solver.add(last)
         if solver.check(*switches) != z3.unsat:
+            self.was_cut_off = solver.reason is Cutoff.DIED
             return None
         used = {switch.ast.value for switch in solver.core()}
         solver.pop()
@@ -159,7 +162,7 @@ def _first_answer(query: Query, options: ProofOptions) -> Answer | None:
         # One numbering serves all shared solvers, so that each formula is renamed only once.
         core = solver.core([memory.names.renamed(query.assertions[i]) for i in chosen], options)
         if core is None:
-            if not options.deadline.is_over():
+            if not (options.deadline.is_over() or solver.was_cut_off):
                 memory.done.add(key)
             return None
         memory.add_core([addresses[chosen[i]] for i in core])
@@ -172,12 +175,13 @@ def _ask(query: Query, options: ProofOptions, strategies: Sequence[Strategy]) ->
 
 
 class _HardQuery:
-    """A query without a `_first_answer`. Once it has its `script`, any thread may `answer` it."""
+    """A query without a `_first_answer`. After `write_script`, any thread may `answer` it."""
 
     def __init__(self, query: Query, options: ProofOptions) -> None:
         self._query = query
         self._options = options
         self._memory = options.memory or Memory()
+        self._script: Script | None = None
         self._labels = labels_of(query.assertions)
         self._addresses = self._memory.addresses(query.assertions)
         self._left_out = {
@@ -186,10 +190,11 @@ class _HardQuery:
             "basic": frozenset(h.at for h in query.hypotheses if not query.is_basic(h)),
         }
 
-    @cached_property
-    def script(self) -> Script:
-        """The assertions with positional names."""
-        return written(list(map(PositionalNames().renamed, self._query.assertions)))
+    def write_script(self) -> Script:
+        """Return the assertions with positional names. Only the first call uses Z3."""
+        if self._script is None:
+            self._script = written(list(map(PositionalNames().renamed, self._query.assertions)))
+        return self._script
 
     def answer(self, strategies: Sequence[Strategy]) -> Answer:
         """Try the strategies in turn."""
@@ -253,7 +258,7 @@ class _HardQuery:
             failure = FailedAttempt(
                 reply.status, from_z3(reply.reason), reply.work, reply.is_rewritten
             )
-        if not options.deadline.is_over():
+        if not (options.deadline.is_over() or failure.reason is Cutoff.DIED):
             self._memory.add_failure(self._addresses, key, failure)
         return failure
 
@@ -277,7 +282,7 @@ class _HardQuery:
     ) -> Reply | Ended:
         seed = options.seed + strategy.options.get("random_seed", 0)
         attempt = Attempt(
-            self.script,
+            self.write_script(),
             chosen,
             strategy.preprocessing,
             strategy.rewriting,
@@ -287,7 +292,7 @@ class _HardQuery:
         )
         # The attempts that an explicit time limit has added end at that limit, and cannot stall.
         work = None if strategy in GROUPS["overtime"] else strategy.work
-        return current_process().call(attempt, work, options.deadline.is_over)
+        return current_process().call(lambda: attempt, work, options.deadline.is_over)
 
 
 def _are_enough(failures: Sequence[FailedAttempt], options: ProofOptions) -> bool:
@@ -320,11 +325,13 @@ def ask_all(queries: Iterable[Query], options: ProofOptions) -> Generator[tuple[
             for query in queries:
                 if first := _first_answer(query, options):
                     ahead.append((query, first))
+                elif not (strategies := _strategies(query, options)):
+                    ahead.append((query, _HardQuery(query, options).answer(())))
                 else:
                     hard = _HardQuery(query, cancellable)
-                    assert hard.script  # only this thread may write it
+                    hard.write_script()  # only this thread may use Z3's main context
                     answer = borrowing_a_process()(hard.answer)
-                    ahead.append((query, pool.submit(answer, _strategies(query, options))))
+                    ahead.append((query, pool.submit(answer, strategies)))
                 # How far this runs ahead must not depend on when a thread finishes: the shared
                 # solver would have seen other queries by the time that the caller stops.
                 while ahead and (

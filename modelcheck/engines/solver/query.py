@@ -80,6 +80,8 @@ class Answer:
     strategy   the one that has answered "unsat"; None if the memory or the shared solver has
     left_out   the indices of the hypotheses that this strategy did without
     is_cached  whether the "unsat" is that of an earlier run, read from a folder
+    parts      if the goal was split, the queries that were proved in its place
+    open_case  if it was split in vain, the `Case.path` of the case that no strategy has proved
     """
 
     status: SatStatus
@@ -88,6 +90,8 @@ class Answer:
     strategy: Strategy | None = None
     left_out: frozenset[int] = frozenset()
     is_cached: bool = False
+    parts: tuple[tuple[Query, Answer], ...] = ()
+    open_case: tuple[int, ...] | None = None
 
 
 def build_query(about: Subject, name: str, conjunct: int, assertions: Sequence[Expr]) -> Query:

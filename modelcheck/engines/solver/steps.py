@@ -32,7 +32,6 @@ from modelcheck.engines.solver.formulas.system import System, Transition, runtim
 from modelcheck.engines.solver.incremental import Incremental
 from modelcheck.engines.solver.instances import leaves
 from modelcheck.engines.solver.options import ProofOptions
-from modelcheck.support.stopping import OutOfTime
 
 SLOTS = 3
 """The usual number of elements of a listed set or bag: see `formulas/listing.py`."""
@@ -150,7 +149,7 @@ class Steps:
         if status == z3.sat:
             return None
         if status != z3.unsat:
-            raise OutOfTime
+            raise self._solver.no_answer()
         core = {id(switch) for switch in self._solver.core()}
         return [number for number, switch in enumerate(switches) if id(switch) in core]
 

@@ -79,16 +79,27 @@ class StoredMemory(Memory):
             failures = self._load("failures", assertions, {})
             self._store("failures", assertions, failures | {attempt: failure})
 
+    def recall(self, key: Sequence[str]) -> Any:
+        """Return what this or an earlier process has passed to `keep`; None if nothing is known."""
+        entry = cache.load(self.folder, _with_versions(key))
+        return None if entry is None else json.loads(entry)
+
+    def keep(self, key: Sequence[str], content: object) -> None:
+        """Store JSON data about finished work in the folder."""
+        cache.store(self.folder, _with_versions(key), json.dumps(content).encode())
+
     def _key(self, kind: str, addresses: Sequence[int]) -> Sequence[str]:
-        digests = " ".join(self._digests[address] for address in addresses)
-        return kind, cache.code_digest(), z3.get_version_string(), digests
+        return kind, " ".join(self._digests[address] for address in addresses)
 
     def _load(self, kind: str, addresses: Sequence[int], default: object) -> Any:
-        entry = cache.load(self.folder, self._key(kind, addresses))
-        return default if entry is None else json.loads(entry)
+        return self.recall(self._key(kind, addresses)) or default
 
     def _store(self, kind: str, addresses: Sequence[int], content: object) -> None:
-        cache.store(self.folder, self._key(kind, addresses), json.dumps(content).encode())
+        self.keep(self._key(kind, addresses), content)
+
+
+def _with_versions(key: Sequence[str]) -> Sequence[str]:
+    return *key, cache.code_digest(), z3.get_version_string()
 
 
 def _digest(formula: Any) -> str:

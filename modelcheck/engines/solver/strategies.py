@@ -88,11 +88,9 @@ def _shallow(first: float, last: float, **more: Any) -> dict[str, Any]:
     return {**_MATCHING, "qi.eager_threshold": first, "qi.lazy_threshold": last, **more}
 
 
-def _for_filters(work: int, **more: Any) -> tuple[Strategy, Strategy]:
+def _for_filters(work: int) -> tuple[Strategy, Strategy]:
     """Return the attempts for a query with a filtered sequence: without its cut, and with."""
-    plain = Strategy(
-        work, {**_MATCHING, **more}, _WITHOUT_SIZES, only_for=CUT, preprocessing="simple"
-    )
+    plain = Strategy(work, _MATCHING, _WITHOUT_SIZES, only_for=CUT, preprocessing="simple")
     # With this `case_split`, Z3 follows the structure of the formulas, and finds the cut sooner.
     options = {**plain.options, "case_split": 3}
     return plain, plain._replace(options=options, facts=_WITHOUT_SIZES | {CUT})
@@ -123,7 +121,7 @@ _CHEAP = _DEFAULT, Strategy(200_000, _shallow(5.0, 20.0), preprocessing="simple"
 _QUICK = (
     _DEFAULT,  # fencing/region_files
     _through_filters(600_000),  # every pipeline
-    # The hardest query of `consensus/zab` needs most of this, and gets more further down.
+    # The hardest query of `consensus/zab` needs most of this.
     *_for_filters(3_000_000),
     # In `forall a: forall b: P(a, b)`, no term mentions only `a`. Z3 may then choose an arithmetic
     # pattern for the outer quantifier, which never matches. This option merges the two.
@@ -161,13 +159,8 @@ _LONG = (
     Strategy(5_000_000, _shallow(3.0, 8.0), long=True),
 )
 _LAST = (
-    Strategy(2_500_000, _shallow(5.0, 20.0), long=True),
-    # With an unlucky seed, more work does not help that query of Zab, but another seed does.
-    *(strategy._replace(long=True) for strategy in _for_filters(3_000_000, random_seed=43)),
-    Strategy(600_000, _shallow(4.0, 8.0, mbqi=True)),
     Strategy(1_000_000, {"random_seed": 17}, _WITH_COSTLY),
     Strategy(2_000_000, {"random_seed": 17}, _WITH_COSTLY, rewriting="order"),
-    *(strategy._replace(long=True) for strategy in _for_filters(12_000_000)),
 )
 _LONG_RETRIES = tuple(
     strategy._replace(

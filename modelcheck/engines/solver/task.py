@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 
-from attrs import evolve
+from attrs import Factory, evolve
 
 from modelcheck.core.model.model import Invariant
 from modelcheck.core.model.proof import Instances, Proof, ProofStep
@@ -23,6 +23,7 @@ class Task:
 
     on_progress  called with what is being done, in a few words
     certificate  receives the queries on which the proof rests
+    violated_at  receives the sizes at which the search for lemmas has seen a run violate a claim
     """
 
     proof: Proof
@@ -30,6 +31,7 @@ class Task:
     options: ProofOptions
     on_progress: Callable[[str], None] = lambda _: None
     certificate: Certificate | None = None
+    violated_at: list[Mapping[str, int]] = Factory(list)
 
     def induction(self, step: ProofStep, known: tuple[Invariant, ...]) -> Induction:
         """Return the induction for a proof step. It assumes the `known` lemmas, and omits them."""
@@ -43,6 +45,7 @@ class Task:
     def proved(self, query: Query, answer: Answer) -> QueryResult:
         """Add an unsatisfiable query to the certificate, and return its result. Raises OSError."""
         if self.certificate is not None:
-            self.certificate.add(query.without(answer.left_out), "unsat")
+            for part, its_answer in answer.parts or [(query, answer)]:
+                self.certificate.add(part.without(its_answer.left_out), "unsat")
         result = QueryResult(query.about, query.name, query.conjunct, "proved", answer.seconds)
         return evolve(result, is_cached=answer.is_cached)

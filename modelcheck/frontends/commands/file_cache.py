@@ -145,7 +145,7 @@ def _is_repeatable(result: FileResult, events: Sequence[Event]) -> bool:
         and ledger.exit_code() == AS_EXPECTED
         and result.file.base_warning is None  # it is about the repository, which the key lacks
         and not interruption.is_requested()
-        and not any(outcome.stop_reasons for outcome in result)
+        and not any(outcome.stop_reasons or outcome.lacked_solver for outcome in result)
         and all(neighbour.verdict is not NeighbourVerdict.STOPPED for neighbour in neighbours)
     )
 

@@ -38,7 +38,7 @@ def proof_report(
                 result = evolve(result, outcome=explain_runs(result.outcome, options.wanted))
         return pipeline_report(result, options, path, trace)
     explained = cache(partial(explain_proof, result))
-    headline = f"{result.verdict.value}: {proof_text.title(result.proof)}"
+    headline = f"{proof_text.verdict_words(result)}: {proof_text.title(result.proof)}"
     uncovered = [*uncovered_checks_note(result.proof), *proof_text.uncovered_note(result)]
     report = assemble(
         result,

@@ -52,6 +52,10 @@ def advice(result: ProofResult, width: int) -> Iterator[str]:
         return
     if result.verdict is ProofVerdict.PROVED:
         intro = "to keep this proof, add these lines to the file:"
+    elif result.violated_check is not None:
+        help_ = f"help: if the check `{result.violated_check}` is meant to fail, say so in `expect`"
+        yield "\n".join(wrap(help_, width, "  "))
+        return
     elif result.verdict is ProofVerdict.VIOLATED:
         help_ = (
             "help: if the protocol is not meant for this instance, exclude it with an `axiom`, or "

@@ -105,6 +105,7 @@ def _query(query: QueryResult, result: StepResult) -> dict[str, Any]:
         "answer": query.answer,
         "seconds": round(query.seconds, 3),
         "reason": query.reason,
+        "open_part": open_queries.part_text(query),
         "inductive_at": [dict(instance) for instance in query.inductive_at],
         "cached": query.is_cached,
     }

@@ -3,6 +3,7 @@
 Held, line 31: forall n in Node: n.token <= service.granted
   not preserved by  grant, write
   no answer for     crash (the solver has reached its limit on work)
+  open part         `n.token <= service.granted` where `n == victim` is true
   inductive with    Node = 3, MAX = 2
 Quiet, line 35: not store.locked
   false             after 3 steps
@@ -16,6 +17,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 
 from modelcheck.core.model.proof import Goal, NoRuntimeErrors, conjunct_count
+from modelcheck.core.model.terms import Term
 from modelcheck.core.results.proof import Counterexample, ProofResult, QueryResult, StepResult
 from modelcheck.core.results.query_subject import InitialValue, RankCondition
 from modelcheck.report.proofs.counterexamples import instance, of_proof
@@ -62,14 +64,34 @@ def _rows(claim: Goal, queries: Sequence[QueryResult]) -> Iterator[tuple[str, st
     if broken := [str(query.about) for query in queries if query.answer == "counterexample"]:
         label = "may happen in" if isinstance(claim, NoRuntimeErrors) else "not preserved by"
         yield label, ", ".join(broken)
-    alike = defaultdict[tuple[str | None, tuple[str, ...]], list[str]](list)
+    alike = defaultdict[tuple[str | None, str | None, tuple[str, ...]], list[str]](list)
     for query in queries:
         if query.answer == "unknown":
             sizes = tuple(instance(sizes) for sizes in query.inductive_at if sizes)
-            alike[query.reason, sizes].append(str(query.about))
-    for (reason, sizes), subjects in alike.items():
+            alike[query.reason, part_text(query), sizes].append(str(query.about))
+    for (reason, part, sizes), subjects in alike.items():
         yield _NO_ANSWER, f"{', '.join(subjects)} ({reason})"
+        if part is not None:
+            yield "open part", part
         yield from (("" if number else "inductive with", text) for number, text in enumerate(sizes))
+
+
+def part_text(query: QueryResult) -> str | None:
+    """Describe the part of a split goal that has no answer: `` `a == b` in the field `log` ``."""
+    if (part := query.part) is None:
+        return None
+    words = ["the line" if part.term is None else _quoted(part.term)]
+    if part.field is not None:
+        words.append(f"in the field `{part.field}`")
+    if part.conditions:
+        values = (f"{_quoted(term)} is {str(value).lower()}" for term, value in part.conditions)
+        words.append(f"where {' and '.join(values)}")
+    return " ".join(words)
+
+
+def _quoted(term: Term) -> str:
+    assert term.span is not None
+    return f"`{' '.join(term.span.text.split())}`"
 
 
 def line_span(claim: Goal, index: int) -> Span | None:

@@ -10,6 +10,7 @@ for the final one.
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 
 from modelcheck.core.model.proof import NO_RUNTIME_ERRORS, Proof, ProofStep
@@ -23,6 +24,7 @@ from modelcheck.core.results.proof import (
     StepResult,
     Suggestion,
 )
+from modelcheck.core.results.proof_stop import Cutoff
 from modelcheck.core.results.runs.excerpt import Mark
 from modelcheck.report.caveats import caveat_lines
 from modelcheck.report.proofs import (
@@ -37,10 +39,14 @@ from modelcheck.report.proofs.counterexamples import instance
 from modelcheck.report.snippet import excerpt
 from modelcheck.report.status import INDENT, result_line
 from modelcheck.support.diagnostics import listing
-from modelcheck.support.text import WIDTH, first_of, visible, wrap, wrap_values
+from modelcheck.support.text import WIDTH, first_of, plural, visible, wrap, wrap_values
 
 _MOST_GOALS_NAMED = 2
 """In the first line of a report. The rows below it name all goals."""
+
+_MOST_BLAMELESS_ROWS = 4
+_MOST_NAMES_SUMMED_UP = 4
+"""With more rows that are proved, conditional or not begun, each kind gets one row of names."""
 
 _NO_ERRORS = "the absence of runtime errors"
 _CONDITIONAL = "a `conditional` line holds if the lines above it do and no runtime error occurs"
@@ -110,6 +116,8 @@ def _findings(
         # In a broken protocol many lemmas fail too, and the first goal of a line says enough.
         firsts = [result.counterexample for result in proof_result.steps]
         return counterexamples.paragraphs([c for c in false if c in firsts], goals, command, width)
+    if _had_no_solver(proof_result) and not every:
+        return []
     elections = dict.fromkeys(result.quorum for result in proof_result.steps if result.quorum)
     parts = [quorum.paragraph(election, width) for election in elections]
     # A proof that the tool has made up ends with a block to paste, which has the found lemmas.
@@ -161,15 +169,7 @@ def summary(proof_result: ProofResult, width: int = WIDTH) -> str:
     """Format a proof's verdict and title, followed by the status of each proof step."""
     proof = proof_result.proof
     lines = [_result_line(proof_result, width)]
-    has_failed = proof_result.verdict is not ProofVerdict.UNKNOWN
-    for result in proof_result.steps:
-        is_untried = result == StepResult(result.proof_step, ProofVerdict.UNKNOWN, ())
-        if is_untried and proof_result.only:
-            continue
-        outcome = "skipped" if has_failed and is_untried else _verdict_text(result, proof_result)
-        lines += _hanging(f"{step_text(result.proof_step)}: {outcome}", width)
-        if result.reason is not None and result.verdict is not ProofVerdict.UNKNOWN:
-            lines += _hanging(f"note: {result.reason}", width)
+    lines += (line for row in _step_rows(proof_result) for line in _hanging(row, width))
     for note in (*default_proof.scope_notes(proof), *uncovered_note(proof_result)):
         lines += _hanging(note, width)
     if proof_result.verdict is not ProofVerdict.PROVED:
@@ -184,20 +184,61 @@ def summary(proof_result: ProofResult, width: int = WIDTH) -> str:
     return "\n".join(lines)
 
 
+def _step_rows(proof_result: ProofResult) -> Iterator[str]:
+    """Yield a row for each proof step. A long proof that has failed sums up those not to blame."""
+    has_failed = proof_result.verdict is not ProofVerdict.UNKNOWN
+    rows: list[tuple[StepResult, str | None]] = []
+    for result in proof_result.steps:
+        if result == StepResult(result.proof_step, ProofVerdict.UNKNOWN, ()):
+            if not proof_result.only:
+                rows.append((result, "skipped" if has_failed else "not begun"))
+        elif result.verdict in (ProofVerdict.PROVED, ProofVerdict.CONDITIONAL):
+            rows.append((result, result.verdict.value))
+        else:
+            rows.append((result, None))
+    blameless = sum(group is not None for _, group in rows)
+    sums_up = proof_result.verdict is not ProofVerdict.PROVED and blameless > _MOST_BLAMELESS_ROWS
+    groups = defaultdict[str, list[StepResult]](list)
+    for result, group in rows:
+        if sums_up and group is not None:
+            groups[group].append(result)
+            continue
+        outcome = group if group == "skipped" else _verdict_text(result, proof_result)
+        yield f"{step_text(result.proof_step)}: {outcome}"
+        if result.reason is not None and result.verdict is not ProofVerdict.UNKNOWN:
+            yield f"note: {result.reason}"
+    for group, results in groups.items():
+        names = [name for result in results for name in result.proof_step.names]
+        cached = sum(query.is_cached for result in results for query in result.queries)
+        from_cache = f"; {plural(cached, 'answer')} from the cache" if cached else ""
+        yield f"{group}: {first_of(names, _MOST_NAMES_SUMMED_UP)}{from_cache}"
+
+
 def _result_line(proof_result: ProofResult, width: int) -> str:
     """Format the first line of a report. If the proof has succeeded, it begins with the goals."""
     proof = proof_result.proof
     text = proof_result.verdict.value
     settings = ""
-    if proof_result.verdict is ProofVerdict.PROVED:
+    if proof_result.verdict is ProofVerdict.PROVED or proof_result.violated_check:
         ranked = (name for step in proof.steps if step.rankings for name in step.names)
         goals = first_of(list(dict.fromkeys([*ranked, *proof.goal_names])), _MOST_GOALS_NAMED)
-        text = f"{goals} {text} {claim(proof.general, Settings())}".strip()
+        text = f"{goals} proved {claim(proof.general, Settings())}".strip()
         settings = claim((), proof.fixed_settings)
+        if check := proof_result.violated_check:
+            text = f"{text}{f', {settings}' if settings else ''}; but the check `{check}` fails"
+            settings = ""
     elif scope := claim(proof.general, proof.fixed_settings):
         text += f"; claimed {scope}"
     text += f"  ({proof_result.seconds:.1f} s)"
     return result_line(proof_result.status, proof.name, text, settings, width=width)
+
+
+def verdict_words(proof_result: ProofResult, step: StepResult | None = None) -> str:
+    """Return the verdict of a proof or of one of its steps. A true claim is not called violated."""
+    verdict = proof_result.verdict if step is None else step.verdict
+    if verdict is ProofVerdict.VIOLATED and (check := proof_result.violated_check):
+        return "proved" if step is not None else f"proved, but the check `{check}` fails"
+    return verdict.value
 
 
 def uncovered_note(proof_result: ProofResult) -> Iterator[str]:
@@ -263,7 +304,8 @@ def _verdict_text(result: StepResult, proof_result: ProofResult) -> str:
         queries += f", {cached:,} from the cache"
     has_limits = proof_result.proof.model.limits
     is_unlimited = result.is_proved and result.proof_step.rankings and has_limits
-    return f"{result.verdict.value}{' without the limits' if is_unlimited else ''}, {queries}"
+    verdict = verdict_words(proof_result, result)
+    return f"{verdict}{' without the limits' if is_unlimited else ''}, {queries}"
 
 
 # --- an initial value that does not fit ----------------------------------------------
@@ -296,6 +338,10 @@ def _advice(proof_result: ProofResult, width: int) -> Iterator[str]:
     goals = proof_result.proof.goal_names
     every = counterexamples.of_proof(proof_result)
     false = [counterexample.name for counterexample in every if counterexample.initial]
+    if not false and any(result.has_seen_violation for result in proof_result.steps):
+        return  # no lemma can help, and the searches have only missed that run
+    if _had_no_solver(proof_result):
+        return
     searched = list(_searched(proof_result.searched))
     # A proof can succeed after the search, when its unanswered queries are retried.
     if searched and proof_result.verdict is not ProofVerdict.PROVED:
@@ -331,6 +377,11 @@ def suggestion_intro(suggestion: Suggestion, step: ProofStep) -> str:
     if suggestion.proves and is_about_errors(step):
         intro = "prove this lemma `by induction` in a last line to rule out runtime errors:"
     return f"if the unproved lines above hold, {intro}" if suggestion.conditional else intro
+
+
+def _had_no_solver(proof_result: ProofResult) -> bool:
+    """Return true if the solver could not start. The summary says so, and no line is to blame."""
+    return proof_result.stopped is not None and proof_result.stopped.cause is Cutoff.NOT_STARTED
 
 
 def _gave_up(result: StepResult) -> bool:

@@ -4,16 +4,19 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
+from typing import Any
 from unittest.mock import patch
 
 from modelcheck.core.model.proof import ProofStep
 from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.proof import ProofResult, ProofVerdict, StepResult
 from modelcheck.engines.proving import explanation, non_vacuity, prove, rank, table, violations
-from modelcheck.engines.solver import engine, queries, strategies
+from modelcheck.engines.solver import by_parts, engine, queries, strategies
 from modelcheck.engines.solver.counterexample import Examples
-from modelcheck.engines.solver.options import ProofOptions
+from modelcheck.engines.solver.options import ProofOptions, SolverEffort
+from modelcheck.engines.solver.query import Query
 from modelcheck.engines.solver.rank import prover
+from modelcheck.engines.solver.splitting import Case
 from modelcheck.engines.solver.strategies import GROUPS, SHARED, Strategy
 from modelcheck.language.loading.file import File
 from modelcheck.proving.decide import decide
@@ -71,8 +74,27 @@ def tried_first(rewriting: str) -> Iterator[None]:
         yield
 
 
-def _nothing_found(_task: object, argument: ProofStep, *_: object) -> tuple[StepResult, None]:
-    return StepResult(argument, ProofVerdict.UNKNOWN, (), reason="no lemmas were looked for"), None
+@contextmanager
+def always_split() -> Iterator[None]:
+    """Make every query of an induction be split as far as it can be, before it is asked whole."""
+    ask_part = by_parts._Parts._ask
+
+    def ask_if_smallest(parts: Any, case: Case, options: ProofOptions) -> bool:
+        return not case.split() and ask_part(parts, case, options)
+
+    def ask_cheaply(self: table.Table, query: Query) -> None:
+        if not self._is_proved_by_parts(query, SolverEffort.BOUNDED):
+            self._is_proved_with(query, SolverEffort.LEAST)
+
+    with (
+        patch.object(by_parts._Parts, "_ask", ask_if_smallest),
+        patch.object(table.Table, "_ask_cheaply", ask_cheaply),
+    ):
+        yield
+
+
+def _nothing_found(_task: object, argument: ProofStep, *_: object) -> StepResult:
+    return StepResult(argument, ProofVerdict.UNKNOWN, (), reason="no lemmas were looked for")
 
 
 def _prove(file: File, drawn: Drawn, options: ProofOptions) -> ProofResult:

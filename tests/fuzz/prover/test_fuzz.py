@@ -17,7 +17,7 @@ from .comparison import compare, compare_seed, failure_text
 from .counts import compare_counts, draw_counts
 from .faults import FAULTS, nearly_all_is_off_by_one
 from .protocols import draw
-from .provers import tried_first, with_inference
+from .provers import always_split, tried_first, with_inference
 from .without_blocks import compare_default, without_block
 
 SAMPLE = (95, *range(1, 36))
@@ -69,6 +69,12 @@ def test_no_goal_proved_at_shifted_positions_is_false(new_seeds: NewSeeds) -> No
 
 def test_no_goal_proved_with_patterns_by_role_is_false(new_seeds: NewSeeds) -> None:
     with tried_first("roles"):
+        for seed in new_seeds:
+            _compare(seed, whole_pipeline=False)
+
+
+def test_no_goal_proved_part_by_part_is_false(new_seeds: NewSeeds) -> None:
+    with always_split():
         for seed in new_seeds:
             _compare(seed, whole_pipeline=False)
 

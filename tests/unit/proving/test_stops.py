@@ -11,9 +11,9 @@ from modelcheck.core.results.proof_stop import Cutoff, LateStage, ProofStop
 from modelcheck.engines.proving import obligations
 from modelcheck.engines.proving.table import Table
 from modelcheck.engines.solver.incremental import Incremental
-from modelcheck.engines.solver.no_answer import SolverDied, Unsolved, Z3Words, from_stored
+from modelcheck.engines.solver.no_answer import SolverEnded, Unsolved, Z3Words, from_stored
 from modelcheck.engines.solver.options import ProofOptions
-from modelcheck.engines.solver.process.client import current_process
+from modelcheck.engines.solver.process.client import Ended, SolverProcess, current_process
 from modelcheck.engines.solver.query import Answer
 from modelcheck.language.loading.loader import load_source
 from modelcheck.proving.decide import decide
@@ -116,12 +116,13 @@ def test_a_query_that_ctrl_c_keeps_from_its_turn_has_not_used_up_its_work(
     assert {query.reason for query in result.goal_results[0].queries} == {Unsolved.SHORT_TRY}
 
 
-def test_a_lost_process_is_no_time_limit() -> None:
+def test_a_lost_process_is_no_time_limit(monkeypatch: pytest.MonkeyPatch) -> None:
     options = ProofOptions()
     solver = Incremental(options)
     solver.check()
     current_process().kill()
-    with pytest.raises(SolverDied) as raised:
+    monkeypatch.setattr(SolverProcess, "call_once", lambda *_: Ended.DIED)
+    with pytest.raises(SolverEnded) as raised:
         solver.values()
     assert options.why_raised(raised.value) is Cutoff.DIED
 

@@ -43,11 +43,10 @@ from modelcheck.engines.proving.lemmas.instance import Violated
 from modelcheck.engines.proving.lemmas.partial import partial_result, without_implied_conjuncts
 from modelcheck.engines.proving.lemmas.quorum.prove import by_quorum
 from modelcheck.engines.proving.lemmas.search import LemmaSearch
-from modelcheck.engines.proving.lemmas.sizes import Sizes
 from modelcheck.engines.proving.lemmas.text import declaration
 from modelcheck.engines.solver.counterexample import Example
 from modelcheck.engines.solver.formulas.symbols import Unsupported
-from modelcheck.engines.solver.no_answer import SolverDied
+from modelcheck.engines.solver.no_answer import SolverEnded
 from modelcheck.engines.solver.options import Z3_UNITS, ProofOptions, SolverEffort, WorkCounter
 from modelcheck.engines.solver.task import Task
 from modelcheck.support.stopping import OutOfTime, WorkLimit
@@ -70,7 +69,10 @@ _NO_INSTANCE = (
     "the search for lemmas needs a small instance, and the file allows none; "
     "`modelcheck check` shows the errors of an instance"
 )
-_VIOLATED = "a run of a small instance violates a goal or a lemma"
+_VIOLATED = (
+    "a run violates a goal or a lemma, but no trace of it was found within the limits; "
+    "try `modelcheck simulate FILE{sizes}`"
+)
 _NEEDS_BUDGET = (
     "a goal or a lemma fails if each fault may happen once more than its budget allows, and no "
     "lemma can read a budget; state the assumption as a guard of the fault, such as "
@@ -83,10 +85,8 @@ def prove_by_inference(
     step: ProofStep,
     known: tuple[Invariant, ...],
     prove_election: Callable[[ElectionClaim], StepResult | None],
-) -> tuple[StepResult, Sizes | None]:
+) -> StepResult:
     """Prove a proof step `by inference`: find a strengthening lemma, and use it in an induction.
-
-    Also return the sizes of an instance in which a run has broken a goal or a lemma, if one has.
 
     known           invariants that earlier proof steps have proved
     prove_election  that of `Decision`. The search for a lemma assumes the goals that it proves
@@ -104,7 +104,7 @@ def prove_by_inference(
     if election is not None:
         rest = tuple(goal for goal in search.goals if goal not in election.proof_step.goals)
         if not rest:
-            return evolve(election, proof_step=step), None
+            return evolve(election, proof_step=step)
         known += tuple(goal for goal in election.proof_step.goals if isinstance(goal, Invariant))
         search = LemmaSearch(search.task, ProofStep(rest, (), "inference"), known, search)
         unknown = evolve(unknown, queries=election.queries, quorum=election.quorum)
@@ -114,25 +114,28 @@ def prove_by_inference(
         # The search has a solver for each finite instance that it could use.
         reason = "no lemmas were found that prove it" if search.solvers else _NO_INSTANCE
     except Violated as violated:
-        reason = _NEEDS_BUDGET if violated.beyond_budgets else _VIOLATED
-        return evolve(unknown, reason=reason), violated.sizes
+        task.violated_at.append(violated.sizes)
+        if violated.beyond_budgets:
+            return evolve(unknown, reason=_NEEDS_BUDGET)
+        sizes = "".join(f" -D {name}={size}" for name, size in proof.shown(violated.sizes))
+        return evolve(unknown, reason=_VIOLATED.format(sizes=sizes), has_seen_violation=True)
     except OutOfTime as error:
         result = None
         reason = _why_cut_short(error, limited, limit)
     except Unsupported as unsupported:
-        return evolve(unknown, reason=unsupported.reason), None
+        return evolve(unknown, reason=unsupported.reason)
     if result is None:
         task.on_progress("looking for lemmas: proving those that are inductive")
         brief = evolve(task, options=options.within_processor_time(_PARTIAL_RESULT_SECONDS))
         achieved = partial_result(search, brief, name, _unused("Unproved", proof, earlier))
         if not isinstance(achieved, StepResult):
-            return evolve(unknown, reason=reason, partial=achieved), None
+            return evolve(unknown, reason=reason, partial=achieved)
         result = achieved
     if election is not None:
         result = evolve(result, queries=election.queries + result.queries, quorum=election.quorum)
     # There is no lemma if the goals turned out to be inductive by themselves.
     text = None if result.lemma is None else declaration(result.lemma, proof)
-    return evolve(result, proof_step=step, lemma_text=text), None
+    return evolve(result, proof_step=step, lemma_text=text)
 
 
 def _limits_of_a_search(options: ProofOptions) -> tuple[ProofOptions, WorkLimit]:
@@ -154,7 +157,7 @@ def _counted(options: ProofOptions, limit: WorkLimit) -> ProofOptions:
 
 def _why_cut_short(error: OutOfTime, options: ProofOptions, limit: WorkLimit) -> str:
     """Say what has ended a search. Only a limit on work is the same on every machine."""
-    if limit.work < 0 or not (isinstance(error, SolverDied) or options.deadline.is_over()):
+    if limit.work < 0 or not (isinstance(error, SolverEnded) or options.deadline.is_over()):
         return "no lemmas were found within the limit on work; allow more with `--seconds`"
     if (cutoff := options.why_raised(error)) is Cutoff.TIME_UP:
         return "no lemmas were found in time; allow more with `--seconds`"
@@ -198,7 +201,10 @@ def suggest_lemma(
             return suggestion(result.lemma, not step.rankings), False
     except OutOfTime:
         is_cut_off = True
-    except Violated, Unsupported:
+    except Violated as violated:
+        task.violated_at.append(violated.sizes)
+        return None, False
+    except Unsupported:
         return None, False
 
     def search(*lemmas: Invariant) -> LemmaSearch:

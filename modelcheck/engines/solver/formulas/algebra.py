@@ -15,6 +15,7 @@ from typing import Any, TypeAlias
 
 import z3
 
+from modelcheck.engines.solver.formulas.origins import note_body
 from modelcheck.support.stopping import poll
 
 Expr: TypeAlias = "z3.ExprRef | bool | int"
@@ -304,7 +305,9 @@ def _quantifier(universal: bool, variables: Sequence[Any], body: Any) -> Any:
     names = (z3.Symbol * count)(*[z3.to_symbol(f"x{depth}_{i}") for i in range(count)])
     inside = z3.Z3_get_quantifier_body(_C, named.ast)
     made = z3.Z3_mk_quantifier(_C, universal, 1, 0, None, count, sorts, names, inside)
-    return z3.QuantifierRef(made, _CONTEXT)
+    quantifier = z3.QuantifierRef(made, _CONTEXT)
+    note_body(quantifier, body)
+    return quantifier
 
 
 def occurs(variable: Any, body: Any) -> bool:

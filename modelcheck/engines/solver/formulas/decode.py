@@ -24,6 +24,7 @@ from modelcheck.core.model.types import (
     Union,
 )
 from modelcheck.core.model.values import State, Value, make_bag, make_set
+from modelcheck.core.results.proof_stop import Cutoff
 from modelcheck.engines.solver.formulas.algebra import Expr
 from modelcheck.engines.solver.formulas.symbols import (
     Entries,
@@ -36,6 +37,7 @@ from modelcheck.engines.solver.formulas.symbols import (
     scalar,
     universe,
 )
+from modelcheck.engines.solver.no_answer import SolverEnded
 from modelcheck.engines.solver.process.calls import Attempt
 from modelcheck.engines.solver.process.client import Ended, current_process
 from modelcheck.engines.solver.process.script import written
@@ -70,9 +72,9 @@ class Decoder:
             return bool(z3.is_true(value))
         # What is left is a quantifier over a large range, with nothing unknown in it.
         attempt = Attempt(written([value]), [0], "full", None, {}, work=0)
-        reply = current_process().call(attempt, None, is_time_up)
+        reply = current_process().call(lambda: attempt, None, is_time_up)
         if isinstance(reply, Ended):  # a missing answer must not be read as false
-            raise OutOfTime
+            raise OutOfTime if reply is Ended.CANCELLED else SolverEnded(Cutoff.DIED)
         return reply.status == "sat"
 
     def _evaluated(self, term: Any) -> Any:

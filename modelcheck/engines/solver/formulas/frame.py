@@ -10,6 +10,7 @@ from attrs import evolve, field
 from modelcheck.core.model.terms import Absent, Item, Term
 from modelcheck.core.model.types import BOOL
 from modelcheck.engines.solver.formulas.algebra import Expr
+from modelcheck.engines.solver.formulas.origins import note_term
 from modelcheck.engines.solver.formulas.path_condition import FailureKind, PathCondition
 from modelcheck.engines.solver.formulas.space import Space
 from modelcheck.engines.solver.formulas.symbols import Sym, scalar
@@ -53,7 +54,9 @@ class Frame:
             # The resolver's placeholder for an unreachable expression has no type of its own.
             self.reach.fail("undefined", condition=True)
             return scalar(anything(BOOL))
-        return scalar(self.of(term, self))
+        formula = scalar(self.of(term, self))
+        note_term(formula, term)
+        return formula
 
     def inside(self, names: dict[str, Sym]) -> Frame:
         """Return the frame for the body of a function or effect, with only `names` bound."""

@@ -33,10 +33,17 @@ from modelcheck.engines.solver.formulas.choices import (
     quantify_in_order,
 )
 from modelcheck.engines.solver.formulas.frame import Frame
+from modelcheck.engines.solver.formulas.origins import note_term
 
 
 def defined_and_true(line: Term, frame: Frame) -> Any:
     """Build the formula `ok(line)`. No error is recorded in the frame."""
+    formula = _ok(line, frame)
+    note_term(formula, line)
+    return formula
+
+
+def _ok(line: Term, frame: Frame) -> Any:
     reach = frame.reach
     # Without a quantifier the general encoding is smaller, since it drops the errors that a test
     # just before them excludes.

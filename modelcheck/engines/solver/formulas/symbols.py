@@ -69,6 +69,7 @@ from modelcheck.engines.solver.formulas.algebra import (
     some,
 )
 from modelcheck.engines.solver.formulas.names import fresh
+from modelcheck.engines.solver.formulas.origins import note_fields
 from modelcheck.engines.solver.formulas.scalars import Unsupported as Unsupported
 from modelcheck.engines.solver.formulas.scalars import in_bounds, solver_sort
 from modelcheck.support.lazy_attrs import define
@@ -573,8 +574,13 @@ def _lacks_variant_of(value: Tagged, other: Tagged) -> bool:
 def _same_fields(left: Tagged, right: Tagged) -> Iterator[Expr]:
     for variant, (a, b) in enumerate(zip(left.variants, right.variants, strict=True)):
         if a and b:
-            fields = every(same(x, y) for x, y in zip(a, b, strict=True))
-            yield implied(left.is_variant(variant), fields)
+            equations = []
+            for x, y in zip(a, b, strict=True):
+                equations.append(same(x, y))
+                if equations[-1] is False:
+                    break
+            note_fields(equations, variant)
+            yield implied(left.is_variant(variant), every(equations))
 
 
 def either_outside(index: int, length: Expr, truth: Expr) -> Expr:

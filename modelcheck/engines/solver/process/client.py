@@ -20,10 +20,12 @@ from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from enum import Enum, auto
 from math import inf
+from threading import Event
 from typing import Any
 
 from modelcheck.engines.solver.process.calls import GREETING, Heartbeat, Reply, Request
 from modelcheck.support.deadline import count_processor_time
+from modelcheck.support.lost_calls import count_lost_call
 from modelcheck.support.memory_watch import resident_bytes
 
 _PROGRAM = """
@@ -47,6 +49,7 @@ class Ended(Enum):
     CANCELLED = auto()
     STALLED = auto()
     DIED = auto()
+    NOT_STARTED = auto()
 
 
 class SolverProcess:
@@ -64,15 +67,31 @@ class SolverProcess:
         _processes.append(self)
 
     def call(
-        self, request: Request, work: int | None, is_over: Callable[[], bool]
+        self, request: Callable[[], Request], work: int | None, is_over: Callable[[], bool]
     ) -> Reply | Ended:
-        """Wait for the reply. If a signal handler raises an exception, the call ends first.
+        """Wait for the reply. If the process dies, a new one gets the request once more.
 
+        request  builds it, for a process that has its present `life`
         work     the limit that the request has; None if it cannot stall
         is_over  asked 20 times a second; once it returns true, the call is cancelled
+
+        If a signal handler raises an exception, the call ends first.
         """
+        result = self.call_once(request(), work, is_over)
+        if result is Ended.DIED:
+            result = self.call_once(request(), work, is_over)
+        if isinstance(result, Ended) and result is not Ended.CANCELLED:
+            count_lost_call()
+        return result
+
+    def call_once(
+        self, request: Request, work: int | None, is_over: Callable[[], bool]
+    ) -> Reply | Ended:
+        """Do as `call` does, for a request that a new process could not serve."""
         result: Reply | Ended = Ended.DIED
         try:
+            if self._child is None and not self._start():
+                return Ended.NOT_STARTED
             with suppress(OSError, EOFError, pickle.UnpicklingError):
                 self._send(request)
                 result = self._wait(inf if work is None else _allowed_seconds(work), is_over)
@@ -81,20 +100,26 @@ class SolverProcess:
                 self.kill()
         return result
 
-    def _send(self, request: Request) -> None:
-        if self._child is None:
-            self._seconds = 0.0
+    def _start(self) -> bool:
+        """Start the process, unless that has failed before. Return true if it has greeted us."""
+        if _start_has_failed.is_set():
+            return False
+        self._seconds = 0.0
+        with suppress(OSError):
             self._child = subprocess.Popen(
                 # With `-P`, no module in the user's directory can take the place of one of ours.
-                [sys.executable, "-P", "-c", _PROGRAM, *map(str, sys.path)],
+                [sys.executable or "", "-P", "-c", _PROGRAM, *map(str, sys.path)],
                 stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE,
                 stderr=subprocess.DEVNULL,
                 start_new_session=True,  # Ctrl-C is for this process, which then ends the call
             )
-            for line in self._child.stdout:
-                if line.endswith(GREETING):
-                    break
+            if any(line.endswith(GREETING) for line in self._child.stdout):
+                return True
+        _start_has_failed.set()
+        return False
+
+    def _send(self, request: Request) -> None:
         unused = [self.unused.pop() for _ in range(len(self.unused))]  # any thread may add one
         pickle.dump((request, unused), self._child.stdin)
         self._child.stdin.flush()
@@ -143,6 +168,7 @@ def _allowed_seconds(work: int) -> float:
 
 _processes: list[SolverProcess] = []
 _spare: list[SolverProcess] = []
+_start_has_failed = Event()
 _MAIN = SolverProcess()
 _CURRENT = ContextVar("solver process", default=_MAIN)
 
@@ -172,8 +198,14 @@ def solvers_bytes() -> int:
     return sum(max(0, process.size - _START_BYTES) for process in _processes)
 
 
-def free_memory() -> None:
-    """Kill the processes that are not worth keeping. No call may be under way."""
+def cannot_start() -> bool:
+    """Return true if a process has failed to start since the last `release`."""
+    return _start_has_failed.is_set()
+
+
+def release() -> None:
+    """Kill the processes that are not worth keeping, and allow new starts. No call may be open."""
+    _start_has_failed.clear()
     for number, process in enumerate(_processes):
         if number >= _MOST_IDLE or process.size > _MOST_IDLE_BYTES:
             process.kill()

@@ -9,7 +9,7 @@ import z3
 
 from modelcheck.engines.solver.formulas.algebra import Expr
 from modelcheck.engines.solver.incremental import Incremental
-from modelcheck.engines.solver.no_answer import Unsolved
+from modelcheck.engines.solver.no_answer import SolverEnded, Unsolved
 from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.lazy_attrs import define
@@ -85,7 +85,10 @@ class Solver:
         if status == z3.unsat:
             self.core = solver.core()
         else:
-            self._guess = solver.values()
+            try:
+                self._guess = solver.values()
+            except SolverEnded as ended:
+                raise GaveUp(ended.cause) from None
         return bool(status != z3.unsat)
 
     def is_false(self, flag: Any) -> bool:

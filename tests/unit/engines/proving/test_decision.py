@@ -89,9 +89,9 @@ def test_an_explanation_that_reports_success_is_ignored(monkeypatch: pytest.Monk
 def test_inference_is_believed_only_if_its_lemma_completes_the_induction(
     lemma: str | None, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    def claiming(task: Task, step: ProofStep, *_: object) -> tuple[StepResult, None]:
+    def claiming(task: Task, step: ProofStep, *_: object) -> StepResult:
         found: Any = lemma and task.proof.model.property(lemma)
-        return evolve(success(step), lemma=found), None
+        return evolve(success(step), lemma=found)
 
     monkeypatch.setattr(prove, "prove_by_inference", claiming)
     options = ProofOptions(self_check=False)
@@ -102,8 +102,8 @@ def test_inference_is_believed_only_if_its_lemma_completes_the_induction(
 
 
 def test_a_result_that_cites_an_election_is_not_believed(monkeypatch: pytest.MonkeyPatch) -> None:
-    def claiming(_task: Task, step: ProofStep, *_: object) -> tuple[StepResult, None]:
-        return evolve(success(step), quorum=QuorumArgument(step.names, "Node", ())), None
+    def claiming(_task: Task, step: ProofStep, *_: object) -> StepResult:
+        return evolve(success(step), quorum=QuorumArgument(step.names, "Node", ()))
 
     monkeypatch.setattr(prove, "prove_by_inference", claiming)
     file = opened(CHAIN.format(steps="B by inference\n  A, C by induction"))

@@ -10,6 +10,8 @@ import z3
 
 import modelcheck
 from modelcheck.core.results.query_subject import BaseCase
+from modelcheck.engines.search import dispatch
+from modelcheck.engines.solver.induction import Induction
 from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.queries import ask
 from modelcheck.engines.solver.query import build_query
@@ -96,6 +98,18 @@ def test_the_report_says_what_came_from_the_cache():
     first, second = (run("prove", "chain.model", "--cache", "cache") for _ in range(2))
     assert "from the cache" not in first.out
     assert second.code == 0 and "proved, 6 queries, 6 from the cache" in second.out
+
+
+@pytest.mark.slow
+def test_an_unchanged_proof_encodes_no_induction_and_searches_nothing(monkeypatch):
+    text = f"{IN_STEPS}check small\n  Node = 2, N = 2\n  expect holds\n"
+    first = modelcheck.prove(opened(text), cache=CACHE)
+    monkeypatch.setattr(Induction, "queries", lambda *_: pytest.fail("encoded"))
+    monkeypatch.setattr(dispatch.Layers, "by_engine", lambda *_: pytest.fail("searched"))
+    second = modelcheck.prove(opened(text), cache=CACHE)
+    assert second and [step.queries for step in second[0].steps] == [
+        step.queries for step in first[0].steps
+    ]
 
 
 def filtered(text, *names):

@@ -7,14 +7,16 @@ import os
 import signal
 import subprocess
 import sys
-from itertools import chain, repeat
+from itertools import chain, count, repeat
 from pathlib import Path
+from unittest.mock import patch
 
 import psutil
 import pytest
 import z3
 
 import modelcheck
+from modelcheck.checking.deciding import Deciding
 from modelcheck.core.results.proof import ProofVerdict
 from modelcheck.core.results.proof_stop import Cutoff, ProofStop
 from modelcheck.engines.solver.incremental import Incremental
@@ -22,6 +24,7 @@ from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.process import client
 from modelcheck.engines.solver.process.script import read, written
 from modelcheck.engines.solver.queries import ask
+from modelcheck.frontends.commands import file_cache
 from modelcheck.support.deadline import Deadline, processor_time
 from modelcheck.support.memory_watch import MemoryWatch
 from tests.command import run
@@ -79,17 +82,105 @@ def test_a_solver_gets_its_scopes_and_assumptions_back_in_a_new_process():
     solver.push()
     solver.add(x < 10)
     running_solver().kill()
-    assert solver.check() == z3.unknown and solver.reason == Cutoff.DIED
     assert solver.check(is_five) == z3.sat and solver.values() == {"x": 5}
+    running_solver().kill()
+    assert solver.values() == {"x": 5}
     assert solver.check(is_large, x != 3) == z3.unsat and solver.core() == [is_large]
     solver.pop()
     assert solver.check(is_large) == z3.sat and solver.check(x < 0) == z3.unsat
 
 
-def test_a_process_that_cannot_be_started_is_named(monkeypatch):
-    client.current_process().kill()
-    monkeypatch.setattr(sys, "executable", "no such program")
-    assert ask(pigeons(2), ProofOptions()).reason == Cutoff.DIED
+def kill_solvers():
+    for process in client._processes:
+        process.kill()
+
+
+@pytest.mark.slow
+@pytest.mark.ci_cases(1)
+@pytest.mark.parametrize("program", ["/bin/false", "no such program", None])
+def test_a_process_that_cannot_be_started_is_tried_once_and_named(monkeypatch, program):
+    kill_solvers()
+    starts, popen = [], subprocess.Popen
+
+    def counted(command, **options):
+        starts.extend(word for word in command if word == client._PROGRAM)
+        return popen(command, **options)
+
+    with monkeypatch.context() as patched:
+        patched.setattr(subprocess, "Popen", counted)
+        patched.setattr(sys, "executable", program)
+        (result,) = modelcheck.prove(opened(LOCK), threads=2)
+        text = " ".join(str(result).split())
+    assert len(starts) == 1 and result.stopped == ProofStop(Cutoff.NOT_STARTED)
+    assert f"could not be started with `{program}`" in text and "lemmas" not in text
+    assert modelcheck.prove(opened(PROVABLE))
+
+
+LOCK = """\
+protocol Lock
+sort Node
+state
+  server
+    holder: Node? = none
+  each Node
+    inside: bool = false
+action enter(n in Node)
+  when server.holder == none
+  server.holder := n
+  n.inside := true
+action leave(n in Node)
+  when n.inside
+  n.inside := false
+  server.holder := none
+invariant One
+  forall a in Node, b in Node: a.inside and b.inside implies a == b
+proof Any
+  for any Node
+  One by inference
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.ci_cases(1)
+@pytest.mark.parametrize("victim", [4, 5, 6, 9])
+def test_a_solver_that_dies_during_inference_is_restarted(monkeypatch, victim):
+    send, calls = client.SolverProcess._send, count(1)
+
+    def killing(process, request):
+        if next(calls) == victim:
+            process._child.kill()
+            process._child.wait()
+        send(process, request)
+
+    monkeypatch.setattr(client.SolverProcess, "_send", killing)
+    assert modelcheck.prove(opened(LOCK), threads=1)
+    assert next(calls) > victim
+
+
+@pytest.mark.slow
+def test_a_solver_that_keeps_dying_is_not_blamed_on_work(monkeypatch):
+    monkeypatch.setattr(client.SolverProcess, "call_once", lambda *_: client.Ended.DIED)
+    (result,) = modelcheck.prove(opened(LOCK), threads=1)
+    assert result.goal_results[0].reason.endswith(Cutoff.DIED)
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("here")
+def test_a_pass_that_has_lacked_the_solver_is_not_cached(monkeypatch):
+    Path("lock.model").write_text(f"{LOCK}check two\n  Node = 2\n  expect holds\n", "utf-8")
+    start = Deciding.start
+
+    def asking_in_vain(work):
+        with patch.object(client.SolverProcess, "call_once", lambda *_: client.Ended.DIED):
+            ask(pigeons(2), ProofOptions())
+        start(work)
+
+    kept = []
+    monkeypatch.setattr(file_cache, "store", lambda *entry: kept.append(entry))
+    with patch.object(Deciding, "start", asking_in_vain):
+        assert run("check", "lock.model", "--cache", "cache").code == 0
+    assert not kept
+    assert run("check", "lock.model", "--cache", "cache").code == 0 and kept
 
 
 def test_the_solver_uses_up_a_limit_on_processor_time():

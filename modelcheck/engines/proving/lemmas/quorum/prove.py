@@ -73,7 +73,7 @@ def by_quorum(
     seconds = task.options.deadline.remaining()
     task = evolve(task, options=task.options.within(seconds and _SHARE_OF_TIME * seconds))
     limit = WorkLimit(task.options.deadline.is_over, _WORK)
-    with suppress(OutOfTime, Unsupported, Violated), limit.applied():
+    with suppress(OutOfTime, Unsupported), limit.applied():
         task.on_progress("looking for votes in random runs")
         names = [goal.name for goal in goals]
         counts = Counter[FiniteInstance]()  # with a fixed number of voters, there is only one
@@ -83,7 +83,11 @@ def by_quorum(
         sampled = {}
         for instance, count in counts.items():
             task.options.check_time()
-            sampled[instance] = instance.runs(names, count, _RUN_STEPS)
+            try:
+                sampled[instance] = instance.runs(names, count, _RUN_STEPS)
+            except Violated as violated:
+                task.violated_at.append(violated.sizes)
+                return None
         runs = Runs(list(outermost_scopes(proof)), sampled)
         for election in elections(proof, runs)[:_MOST_ELECTIONS]:
             # Of two voters, a majority is all of them, which would make most lemmas redundant.

@@ -274,6 +274,6 @@ def test_the_self_check_notices_a_false_lemma(monkeypatch: pytest.MonkeyPatch) -
 def test_without_any_time_the_report_has_a_step_that_breaks_the_goal() -> None:
     file = file_with(election() + BLOCK).resolved
     task = Task(open_proof(file, "AnySize"), instances(file, "AnySize"), NO_SELF_CHECK.within(0))
-    line, _ = prove_by_inference(task, task.proof.steps[0], (), Decision(task).prove_election)
+    line = prove_by_inference(task, task.proof.steps[0], (), Decision(task).prove_election)
     assert line.partial is not None and (goal := line.partial.open) is not None
     assert (goal.claim.name, goal.action) == ("OneLeaderPerTerm", "win") and goal.step is not None
