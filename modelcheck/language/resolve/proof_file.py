@@ -68,6 +68,8 @@ def resolve_any(
 
 def named_proof_file(design: tree.File, read: Read) -> Parsed | None:
     """Parse the proof file that a design names with `proof import`, if any. Raises SpecError."""
+    if design.added is not None:
+        return None  # a further proof file, merged with a design that names another one
     lines = (line for line in design.for_proofs if isinstance(line, tree.ProofImport))
     named = [(line, read_proof_file(line, read)) for line in lines if design.protocol]
     own = [(line, parsed) for line, parsed in named if _design_of(parsed[1], read)]

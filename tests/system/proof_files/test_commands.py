@@ -29,6 +29,14 @@ def test_the_proof_runs_once(arguments: list[str]) -> None:
     assert proofs_run(*arguments) == [(PROOF, "AnySize", "proved")]
 
 
+def test_a_copy_of_the_proof_file_runs_its_own_proof() -> None:
+    false = "lemma Wrong\n  past.takes < 0\n"
+    false += "proof Other\n  for any Client, LAST\n  Wrong by induction\n"
+    Path("copy.model").write_text(TEXTS[PROOF].partition("proof AnySize")[0] + false, "utf-8")
+    ran = run("prove", "copy.model", "-j", "1")
+    assert ran.code == 1 and "FAIL  Other" in ran.out and "AnySize" not in ran.out
+
+
 @pytest.mark.nightly
 def test_the_design_need_not_name_its_proof_file() -> None:
     unlink_proof()
