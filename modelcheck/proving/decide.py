@@ -75,7 +75,8 @@ With `--cache`, an induction of 4 or 7 that an earlier run has proved is not enc
    budget  the search of 30,000 states, the early report, and the fourth round. Then searches of
            small instances and at the sizes of the checks, each 500,000 states or 10 processor
            seconds. If they find no run: a lemma to suggest for a counterexample, with the work of
-           the proof so far or 450,000 units, and larger instances unless it completes the proof
+           the proof so far or 450,000 units, and larger instances unless it completes the proof.
+           Where the search for lemmas has seen a violation, up to 200,000 random runs follow
    result  `violated` or `not inductive`, never a success
 11. The checks outside the proof (`modelcheck/proving/uncovered_checks.py`)
    when    the proof is `proved` so far, and a check that it does not cover expects a goal to hold
@@ -221,8 +222,8 @@ def _decide_one(
         return result
     memory = options.new_memory()
     key = _key_of_checks(file, proof, settings)
-    if (unfinished := memory.recall(key)) is not None:
-        return evolve(result, unfinished_checks=tuple(unfinished))
+    if memory.recall(key):
+        return result
     started = time.monotonic()
     try:
         with options.stopping():
@@ -237,9 +238,10 @@ def _decide_one(
         result = evolve(result, stopped=ProofStop(options.why_raised(error), LateStage.CHECKS))
         if isinstance(error, KeyboardInterrupt):
             raise Interrupted(result) from None
-    has_gaps = result.failing_checks or result.untriggered
-    if result.verdict is ProofVerdict.PROVED and not (has_gaps or options.deadline.is_over()):
-        memory.keep(key, result.unfinished_checks)
+    # A search may be unfinished for lack of memory. The verdict cache keeps those that are not.
+    has_remarks = result.failing_checks or result.unfinished_checks or result.untriggered
+    if result.verdict is ProofVerdict.PROVED and not (has_remarks or options.deadline.is_over()):
+        memory.keep(key, content=True)
     return evolve(result, seconds=result.seconds + time.monotonic() - started)
 
 

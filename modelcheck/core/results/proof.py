@@ -65,7 +65,7 @@ class OpenPart:
 
     term        the expression that is to be shown; None if it is the whole conjunct
     field       if that is an equation of records, the field that is compared
-    conditions  conditions of the action or the goal, each with the value that it has in this part
+    conditions  conditions of the action, each with the value that it has in this part
     """
 
     term: Term | None
@@ -267,7 +267,7 @@ class StepResult:
     suggestion       for the first proof step that is not inductive: a lemma that helps
     suggestion_cut_off  true if the search for that lemma ended at its limit without one that
                      completes the proof step
-    has_seen_violation  for `inference`: true if it has seen a run violate a claim, but has no trace
+    has_seen_violation  true if the search for lemmas has seen a run violate a claim
     """
 
     proof_step: ProofStep
@@ -409,8 +409,8 @@ class ProofResult(PublicResult):
 
     @property
     def caveats(self) -> Caveats:
-        """The gaps of `proved`, and the assumptions on which it rests. Other verdicts have none."""
-        if self.verdict is not ProofVerdict.PROVED:
+        """The gaps of a proved claim, and the assumptions on which it rests. Others have none."""
+        if self.verdict is not ProofVerdict.PROVED and self.violated_check is None:
             return Caveats()
         gaps = () if self.proof.chosen is None else tuple(_gaps(self.proof.chosen))
         gaps += (*self.failing_checks, *map(_excluded_sizes, self.added_sizes))

@@ -155,7 +155,10 @@ class Explanation:
         if found is not None and not all(obligations.is_proved for obligations in earlier):
             found = evolve(found, conditional=True)
         self.failures[number] = evolve(
-            table.result(), suggestion=found, suggestion_cut_off=is_cut_off
+            table.result(),
+            suggestion=found,
+            suggestion_cut_off=is_cut_off,
+            has_seen_violation=bool(self.task.violated_at),
         )
         return found is not None and found.proves
 

@@ -11,7 +11,8 @@ action. One that is not proved is *open*. An open query may also be:
 
 The solver proves a true query quickly or not at all, and seldom shows that one is false. A small
 instance shows that at once. So the work is done in rounds, and the table is reported as soon
-as the third has shown that the proof fails. All proof steps get a round before any gets the next.
+as the third has shown that the proof fails. All proof steps get a round before any gets the
+next, except that one `by inference` or `by rank` begins only after all rounds of those above it.
 
 1. `SolverEffort.LEAST`: every query goes to the shared solver, whole and then split once. It also
    gets the strategy that has proved it in an earlier run.
@@ -350,6 +351,7 @@ class Table:
         if effort is not SolverEffort.LEAST:
             self.task.on_progress(f"trying {query.name} part by part ({query.about})")
         answer = self.obligations.ask_by_parts(query, self._options_for(effort))
+        self._open_parts[query] = None
         if answer.open_case is not None:
             self._open_parts[query] = open_part(self.obligations.induction, query, answer.open_case)
         return answer.status == "unsat"

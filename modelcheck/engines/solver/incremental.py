@@ -17,6 +17,7 @@ from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.process.calls import Change, IncrementalCheck, Reply, Values
 from modelcheck.engines.solver.process.client import Ended, current_process
 from modelcheck.engines.solver.process.script import written
+from modelcheck.support.lost_calls import count_lost_call
 from modelcheck.support.stopping import OutOfTime
 
 _NUMBERS = count()
@@ -158,9 +159,12 @@ class Incremental:
         again.add(*(formula for scope, length in scopes for formula in scope[:length]))
         if again.check(*assumptions) == self.status and not isinstance(again.reason, Cutoff):
             values = again._read_values()
-        if values is None:
-            raise OutOfTime if self._options.deadline.is_over() else SolverEnded(Cutoff.DIED)
-        return values
+        if values is not None:
+            return values
+        if self._options.deadline.is_over():
+            raise OutOfTime
+        count_lost_call()
+        raise SolverEnded(Cutoff.DIED)
 
     def _read_values(self) -> Mapping[str, int] | None:
         """Return the values if the process that has made the last check can still tell them."""

@@ -9,7 +9,9 @@ from attrs import evolve
 
 from modelcheck.core.model.terms import Equal, Term
 from modelcheck.core.model.types import Union
+from modelcheck.core.model.visit import walk
 from modelcheck.core.results.proof import OpenPart
+from modelcheck.core.results.query_subject import InductiveStep
 from modelcheck.engines.solver.formulas.algebra import negated
 from modelcheck.engines.solver.formulas.origins import Origins, recording_origins
 from modelcheck.engines.solver.induction import Induction
@@ -38,10 +40,14 @@ def open_part(induction: Induction, query: Query, path: Sequence[int]) -> OpenPa
             return None
         case = cases[index]
     term, field = _innermost(origins, [negated(f) for f in (*case.passed, case.failure)])
+    # A condition of the goal is about the state after the step, which its text would not say.
+    actions = (a for a in induction.proof.model.actions if InductiveStep(a.name) == query.about)
+    of_action = {id(node) for node in walk(tuple(actions))}
     conditions = tuple(
         (condition, value)
         for formula, value in case.decided
-        if (condition := origins.terms.get(formula.get_id())) is not None and condition.span
+        if (condition := origins.terms.get(formula.get_id())) is not None
+        if condition.span is not None and id(condition) in of_action
     )
     if term is query.goal and field is None:
         term = None
@@ -52,18 +58,13 @@ def _innermost(origins: Origins, claims: Sequence[Any]) -> tuple[Term | None, st
     """Return the last of the claims that the model has as an expression, and a field of it."""
     term: Term | None = None
     field: str | None = None
+    left: object = None
     for claim in claims:
         if (found := origins.terms.get(claim.get_id())) is not None and found.span is not None:
             term, field = found, None
-        elif field is None and isinstance(term, Equal) and claim.get_id() in origins.fields:
-            field = _field_name(term, *origins.fields[claim.get_id()])
+        left = origins.sides.get(claim.get_id(), left)
+        place = origins.fields.get((id(left), claim.get_id()))
+        if place and isinstance(term, Equal) and isinstance(type_ := term.left.type, Union):
+            variant, position = place
+            field = type_.variants[variant].fields[position].name
     return term, field
-
-
-def _field_name(equation: Equal, variant: int, position: int) -> str | None:
-    """Return None if the fields are those of values inside a collection or an option."""
-    type_ = equation.left.type
-    if not isinstance(type_, Union) or variant >= len(type_.variants):
-        return None
-    fields = type_.variants[variant].fields
-    return fields[position].name if position < len(fields) else None

@@ -177,7 +177,8 @@ class Proving:
         """Report a proof, of which an early result may have been shown."""
         if self.verdicts is not None:
             interruption.leave()  # the result of a round that was cut short is of no use
-            self.verdicts[file.path, proof_result.proof.name] = proof_result.verdict.value
+            verdict = proof_text.verdict_words(proof_result)
+            self.verdicts[file.path, proof_result.proof.name] = verdict
         at = next((p.span for p in file.proofs if p.name == name), proof_result.proof.span)
         command = self._command(file, name)
 

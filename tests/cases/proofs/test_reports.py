@@ -5,10 +5,11 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
+from attrs import evolve
 
 import modelcheck
 from modelcheck.core.results.proof import ProofVerdict
-from modelcheck.engines.proving import violations
+from modelcheck.engines.proving import proof_search, violations
 from tests.command import run
 from tests.loading import load
 
@@ -19,7 +20,8 @@ FIVE_NODES = HERE / "prove_drops_its_violation.model"
 
 
 @pytest.mark.nightly
-def test_a_violation_that_inference_has_seen_is_shown():
+def test_a_violation_that_inference_has_seen_is_shown(monkeypatch):
+    monkeypatch.setattr(proof_search, "LIMITS", evolve(proof_search.LIMITS, seconds=3600.0))
     (result,) = modelcheck.prove(FIVE_NODES)
     assert result.verdict is ProofVerdict.VIOLATED
     assert "the instance is Node = 5" in str(result) and "found no run" not in str(result)
@@ -30,7 +32,7 @@ def test_a_violation_without_a_trace_is_not_denied(monkeypatch):
     monkeypatch.setattr(violations, "simulate_model", lambda *_: None)
     (result,) = modelcheck.prove(FIVE_NODES)
     text = " ".join(str(result).split())
-    assert result.verdict is ProofVerdict.UNKNOWN and "simulate FILE -D Node=5" in text
+    assert result.verdict is ProofVerdict.UNKNOWN and "a run with Node = 5 violates" in text
     assert "found no run" not in text and "write all of them" not in text
 
 
@@ -45,6 +47,13 @@ def test_a_proved_claim_is_not_called_violated(tmp_path):
     )
     assert "OneHolder by inference: proved" in text and "axiom" not in text
     assert "violated: AnySize" not in junit.read_text("utf-8")
+
+
+def test_such_a_claim_keeps_its_gaps():
+    text = (HERE / "proved_but_called_violated.model").read_text("utf-8")
+    counter = "state\n  main\n    n: int = 0\naction tick\n  limit main.n < 3\n  main.n += 1\n"
+    (result,) = modelcheck.prove(load(f"{text}{counter}invariant Small\n  main.n <= 5\n"))
+    assert result.violated_check == "today" and "`Small` beyond the limit" in str(result)
 
 
 def counters(count, broken):

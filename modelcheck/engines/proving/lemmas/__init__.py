@@ -70,8 +70,8 @@ _NO_INSTANCE = (
     "`modelcheck check` shows the errors of an instance"
 )
 _VIOLATED = (
-    "a run violates a goal or a lemma, but no trace of it was found within the limits; "
-    "try `modelcheck simulate FILE{sizes}`"
+    "a run{sizes} violates a goal or a lemma, but no trace of it was found within the limits; "
+    "search that instance in a check"
 )
 _NEEDS_BUDGET = (
     "a goal or a lemma fails if each fault may happen once more than its budget allows, and no "
@@ -117,8 +117,9 @@ def prove_by_inference(
         task.violated_at.append(violated.sizes)
         if violated.beyond_budgets:
             return evolve(unknown, reason=_NEEDS_BUDGET)
-        sizes = "".join(f" -D {name}={size}" for name, size in proof.shown(violated.sizes))
-        return evolve(unknown, reason=_VIOLATED.format(sizes=sizes), has_seen_violation=True)
+        sizes = ", ".join(f"{name} = {size}" for name, size in proof.shown(violated.sizes))
+        reason = _VIOLATED.format(sizes=sizes and f" with {sizes}")
+        return evolve(unknown, reason=reason, has_seen_violation=True)
     except OutOfTime as error:
         result = None
         reason = _why_cut_short(error, limited, limit)
@@ -202,7 +203,8 @@ def suggest_lemma(
     except OutOfTime:
         is_cut_off = True
     except Violated as violated:
-        task.violated_at.append(violated.sizes)
+        if not violated.beyond_budgets:
+            task.violated_at.append(violated.sizes)
         return None, False
     except Unsupported:
         return None, False

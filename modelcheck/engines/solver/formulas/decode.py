@@ -74,7 +74,7 @@ class Decoder:
         attempt = Attempt(written([value]), [0], "full", None, {}, work=0)
         reply = current_process().call(lambda: attempt, None, is_time_up)
         if isinstance(reply, Ended):  # a missing answer must not be read as false
-            raise OutOfTime if reply is Ended.CANCELLED else SolverEnded(Cutoff.DIED)
+            raise SolverEnded(Cutoff.DIED) if reply is Ended.DIED else OutOfTime
         return reply.status == "sat"
 
     def _evaluated(self, term: Any) -> Any:

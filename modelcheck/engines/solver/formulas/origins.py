@@ -21,18 +21,20 @@ class Origins:
     """What is known of formulas, by their ids. If several notes concern one, the last is kept.
 
     terms   the expression that it encodes
-    fields  for the equation of one field of two values, the variant and the field's position
+    fields  by the `id` of a record and the equation of one of its fields: its variant and position
+    sides   for the formula of an `==`, the value on its left
     bodies  for a quantifier, its body as it was built: with constants for the variables
     """
 
     terms: dict[int, Term] = Factory(dict)
-    fields: dict[int, tuple[int, int]] = Factory(dict)
+    fields: dict[tuple[int, int], tuple[int, int]] = Factory(dict)
+    sides: dict[int, object] = Factory(dict)
     bodies: dict[int, Any] = Factory(dict)
-    _alive: list[Any] = Factory(list)
+    alive: list[Any] = Factory(list)
 
     def id_of(self, formula: Any) -> int:
         """Return the id of a formula, and keep it from being reused."""
-        self._alive.append(formula)
+        self.alive.append(formula)
         return int(formula.get_id())
 
 
@@ -55,12 +57,19 @@ def note_term(formula: Any, term: Term) -> None:
         origins.terms[origins.id_of(formula)] = term
 
 
-def note_fields(equations: Sequence[Any], variant: int) -> None:
-    """Record that these formulas compare the fields of a variant, in their order."""
+def note_equation(formula: Any, left: object) -> None:
+    """Record the symbolic value on the left of an `==` of the model."""
+    if (origins := _CURRENT.get()) is not None and not isinstance(formula, int):
+        origins.sides[origins.id_of(formula)] = left
+
+
+def note_fields(left: object, variant: int, equations: Sequence[Any]) -> None:
+    """Record that these formulas compare the fields of a variant of a value, in their order."""
     if (origins := _CURRENT.get()) is not None:
+        origins.alive.append(left)
         for position, equation in enumerate(equations):
             if not isinstance(equation, int):
-                origins.fields[origins.id_of(equation)] = variant, position
+                origins.fields[id(left), origins.id_of(equation)] = variant, position
 
 
 def note_body(quantifier: Any, body: Any) -> None:

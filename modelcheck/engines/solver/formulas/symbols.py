@@ -579,7 +579,7 @@ def _same_fields(left: Tagged, right: Tagged) -> Iterator[Expr]:
                 equations.append(same(x, y))
                 if equations[-1] is False:
                     break
-            note_fields(equations, variant)
+            note_fields(left, variant, equations)
             yield implied(left.is_variant(variant), every(equations))
 
 

@@ -69,6 +69,7 @@ from modelcheck.engines.solver.formulas.choices import quantified
 from modelcheck.engines.solver.formulas.containers import container, entry, field_of
 from modelcheck.engines.solver.formulas.folds import fold
 from modelcheck.engines.solver.formulas.frame import Frame
+from modelcheck.engines.solver.formulas.origins import note_equation
 from modelcheck.engines.solver.formulas.scalars import value_of
 from modelcheck.engines.solver.formulas.shared_calls import (
     call_once_per_state,
@@ -142,7 +143,9 @@ def evaluate(term: Term, frame: Frame) -> Sym:
         case Not() | And() | Or() | Implies() | If():
             return _connective(term, frame)
         case Equal(left, right):
-            return same(frame.value(left), frame.value(right))
+            equation = same(compared := frame.value(left), frame.value(right))
+            note_equation(equation, compared)
+            return equation
         case Compare():
             lefts = [scalar(frame.value(operand)) for operand in term.left]
             rights = [scalar(frame.value(operand)) for operand in term.right]

@@ -20,7 +20,6 @@ from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from enum import Enum, auto
 from math import inf
-from threading import Event
 from typing import Any
 
 from modelcheck.engines.solver.process.calls import GREETING, Heartbeat, Reply, Request
@@ -37,6 +36,9 @@ serve()
 
 _START_BYTES = 60 << 20
 """The size of an idle process. Most of that is the code of Z3, which all of them share."""
+
+_MOST_FAILED_STARTS = 3
+"""One suffices if nothing suggests that the next start might succeed."""
 
 _MOST_IDLE = 3
 _MOST_IDLE_BYTES = 200 << 20
@@ -91,7 +93,7 @@ class SolverProcess:
         result: Reply | Ended = Ended.DIED
         try:
             if self._child is None and not self._start():
-                return Ended.NOT_STARTED
+                return Ended.NOT_STARTED if cannot_start() else Ended.DIED
             with suppress(OSError, EOFError, pickle.UnpicklingError):
                 self._send(request)
                 result = self._wait(inf if work is None else _allowed_seconds(work), is_over)
@@ -102,7 +104,7 @@ class SolverProcess:
 
     def _start(self) -> bool:
         """Start the process, unless that has failed before. Return true if it has greeted us."""
-        if _start_has_failed.is_set():
+        if cannot_start():
             return False
         self._seconds = 0.0
         with suppress(OSError):
@@ -116,7 +118,10 @@ class SolverProcess:
             )
             if any(line.endswith(GREETING) for line in self._child.stdout):
                 return True
-        _start_has_failed.set()
+        # A process may be killed as it starts, or memory may be short while others run.
+        was_killed = self._child is not None and self._child.wait() < 0
+        has_company = any(p._child is not None for p in _processes if p is not self)
+        _failed_starts.extend([self] * (1 if was_killed or has_company else _MOST_FAILED_STARTS))
         return False
 
     def _send(self, request: Request) -> None:
@@ -168,7 +173,7 @@ def _allowed_seconds(work: int) -> float:
 
 _processes: list[SolverProcess] = []
 _spare: list[SolverProcess] = []
-_start_has_failed = Event()
+_failed_starts: list[SolverProcess] = []
 _MAIN = SolverProcess()
 _CURRENT = ContextVar("solver process", default=_MAIN)
 
@@ -199,13 +204,13 @@ def solvers_bytes() -> int:
 
 
 def cannot_start() -> bool:
-    """Return true if a process has failed to start since the last `release`."""
-    return _start_has_failed.is_set()
+    """Return true if no process is started any more until the next `release`."""
+    return len(_failed_starts) >= _MOST_FAILED_STARTS
 
 
 def release() -> None:
     """Kill the processes that are not worth keeping, and allow new starts. No call may be open."""
-    _start_has_failed.clear()
+    _failed_starts.clear()
     for number, process in enumerate(_processes):
         if number >= _MOST_IDLE or process.size > _MOST_IDLE_BYTES:
             process.kill()

@@ -112,6 +112,15 @@ def test_an_unchanged_proof_encodes_no_induction_and_searches_nothing(monkeypatc
     ]
 
 
+@pytest.mark.slow
+def test_an_edited_check_is_searched_although_the_proof_is_unchanged():
+    text = FILE.replace("v.a += 1", "v.a += STEP") + "param STEP: int = 1\n"
+    check = "check other\n  Node = 2, N = 2, STEP = {}\n  without Helps\n  expect holds\n"
+    assert modelcheck.prove(opened(text + check.format(1)), cache=CACHE)
+    (result,) = modelcheck.prove(opened(text + check.format(-1)), cache=CACHE)
+    assert [gap.name for gap in result.failing_checks] == ["other"]
+
+
 def filtered(text, *names):
     Path("chain.model").write_text(text, "utf-8")
     flags = (word for name in names for word in ("--only", name))

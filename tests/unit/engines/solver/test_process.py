@@ -116,6 +116,19 @@ def test_a_process_that_cannot_be_started_is_tried_once_and_named(monkeypatch, p
     assert modelcheck.prove(opened(PROVABLE))
 
 
+@posix_only
+def test_a_process_that_is_killed_as_it_starts_is_started_again(monkeypatch):
+    kill_solvers()
+    client.release()
+    popen, is_first = subprocess.Popen, chain([True], repeat(False))
+
+    def starting(command, **options):
+        return popen(["sh", "-c", "kill -9 $$"] if next(is_first) else command, **options)
+
+    monkeypatch.setattr(subprocess, "Popen", starting)
+    assert ask(pigeons(2), ProofOptions()).status == "unsat"
+
+
 LOCK = """\
 protocol Lock
 sort Node

@@ -81,9 +81,9 @@ def test_a_counterexample_to_induction_is_two_states_and_the_false_line() -> Non
         " 0  assumed    0        0      1",
         " 1  write(n1)           1",
         "",
-        "help: each `assumed` state satisfies all goals and lemmas, and shows only the variables "
-        "that matter;",
-        "  state in a lemma why it is unreachable",
+        "help: each `assumed` state satisfies the goals and lemmas up to its line of the proof, "
+        "and shows",
+        "  only the variables that matter; state in a lemma why it is unreachable",
         "help: `modelcheck explain lemmas` shows how to write lemmas",
         f"reproduce: {AGAIN}",
     ]

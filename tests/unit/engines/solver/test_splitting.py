@@ -13,10 +13,13 @@ from modelcheck.core.results.proof import ProofVerdict
 from modelcheck.core.results.query_subject import InductiveStep
 from modelcheck.engines.proving import obligations
 from modelcheck.engines.solver import by_parts
+from modelcheck.engines.solver.induction import Induction
+from modelcheck.engines.solver.memory import Memory
 from modelcheck.engines.solver.no_answer import Unsolved
 from modelcheck.engines.solver.options import ProofOptions, SolverEffort
 from modelcheck.engines.solver.query import Answer
 from modelcheck.engines.solver.splitting import Case
+from modelcheck.language.resolve.proof import open_proof
 from modelcheck.proving.decide import decide
 from modelcheck.report.proofs.json_output import record
 from modelcheck.support.deadline import Deadline
@@ -88,6 +91,7 @@ sort Node
 sort Key
 type Keys = set of Key
 type Store(version: int, keys: Keys)
+type Wrapped(id: int, store: Store)
 state
   main
     store: Store = Store(0, {{}})
@@ -139,11 +143,18 @@ def test_a_second_solver_accepts_the_certificate_of_a_split_goal(monkeypatch, tm
     assert {answer(tmp_path / "Any" / part["file"], "enum-inst") for part in parts} == {"unsat"}
 
 
-def test_a_goal_with_one_false_part_is_not_proved(monkeypatch):
-    stuck(monkeypatch)
-    text = COPIES.format(line=EQUATION).replace(" n.store.keys union {k}", " n.store.keys")
-    (result,) = decide(opened(text), None, ProofOptions(self_check=False))
-    assert result.verdict is ProofVerdict.VIOLATED
+@pytest.mark.parametrize("effort", [SolverEffort.LEAST, SolverEffort.BOUNDED])
+def test_a_goal_with_one_false_part_is_not_proved(effort):
+    def status(text):
+        proof = open_proof(opened(text).resolved, "Any")
+        queries = Induction(proof, proof.steps[0]).queries()
+        (query,) = (query for query in queries if query.about == InductiveStep("add"))
+        return by_parts.ask_by_parts(query, ProofOptions(effort=effort, memory=Memory())).status
+
+    true = COPIES.format(line=EQUATION)
+    assert status(true) == "unsat"
+    assert status(true.replace(" n.store.keys union {k}", " n.store.keys")) == "unknown"
+    assert status(true.replace("(n.store.version + 1", "(n.store.version")) == "unknown"
 
 
 def about(name):
@@ -165,8 +176,13 @@ def about(name):
             about("main.store.Store.version"),
             "`n.store.version <= main.store.version` where `main.open` is true",
         ),
+        (
+            "forall n in Node: Wrapped(7, n.store) == Wrapped(7, main.store)",
+            about("version"),
+            "`Wrapped(7, n.store) == Wrapped(7, main.store)` in the field `store`",
+        ),
     ],
-    ids=["a number", "a set", "an operand"],
+    ids=["a number", "a set", "an operand", "an inner record"],
 )
 def test_the_open_part_is_named(monkeypatch, line, is_hard, part):
     stuck(monkeypatch, is_hard)
