@@ -31,8 +31,8 @@ or a 6, and after 7, the open queries of all proof steps so far get their furthe
 4. Induction (`table.py`)
    when    the proof step is `by induction`, or has the lemmas of one `by rank`
    budget  a first round of cheap attempts for every query. The four further rounds add strategies,
-           finite instances and split goals, up to 2,000,000 units for a query; the last two run
-           only while nothing has failed.
+           split goals, and finite instances with up to 1,000,000 units for a query; the last two
+           run only while nothing has failed.
            The first sign of a false goal starts one search of 30,000 states
    result  the proof step is proved, `not inductive`, `violated` or `unknown`. Later ones assume it
            in any case, and are `conditional` unless it is proved

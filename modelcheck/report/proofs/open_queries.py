@@ -129,7 +129,8 @@ def help_text(proof_result: ProofResult, command: str, width: int) -> str:
     if any(not counterexample.initial for counterexample in every):
         notes.append(
             "help: each `assumed` state satisfies the goals and lemmas up to its line of the "
-            "proof, and shows only the variables that matter; state in a lemma why it is unreachable"
+            "proof, and shows only the variables that matter; state in a lemma why it is "
+            "unreachable"
         )
     notes += (f"note: {note}" for note in about_no_answer(proof_result))
     notes.append("help: `modelcheck explain lemmas` shows how to write lemmas")

@@ -51,7 +51,8 @@ def test_a_proved_claim_is_not_called_violated(tmp_path):
 
 def test_such_a_claim_keeps_its_gaps():
     text = (HERE / "proved_but_called_violated.model").read_text("utf-8")
-    counter = "state\n  main\n    n: int = 0\naction tick\n  limit main.n < 3\n  main.n += 1\n"
+    text = text.replace("state\n", "state\n  main\n    n: int = 0\n")
+    counter = "action tick\n  limit main.n < 3\n  main.n += 1\n"
     (result,) = modelcheck.prove(load(f"{text}{counter}invariant Small\n  main.n <= 5\n"))
     assert result.violated_check == "today" and "`Small` beyond the limit" in str(result)
 

@@ -17,7 +17,7 @@ from modelcheck import describe, load
 from modelcheck.core.results.proof import Interrupted, ProofVerdict
 from modelcheck.core.results.proof_stop import Cutoff, ProofStop
 from modelcheck.core.results.query_subject import BaseCase
-from modelcheck.engines.solver import queries
+from modelcheck.engines.solver import by_parts, queries
 from modelcheck.engines.solver.induction import Induction
 from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.queries import ask_all
@@ -183,6 +183,7 @@ def test_whenever_the_time_is_up_nothing_false_is_proved(monkeypatch: pytest.Mon
             return asked[-1]
 
         monkeypatch.setattr(queries, "ask", counted)
+        monkeypatch.setattr(by_parts, "ask", counted)
         is_over = property(lambda _, a=asked, n=most: len(a) >= n)
         monkeypatch.setattr(Deadline, "has_expired", is_over)
         (proved,) = decide(file)

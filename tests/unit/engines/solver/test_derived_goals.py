@@ -8,7 +8,7 @@ import pytest
 
 from modelcheck.core.results.proof import ProofVerdict, StepResult
 from modelcheck.core.results.query_subject import Consequence, InductiveStep
-from modelcheck.engines.solver import queries
+from modelcheck.engines.solver import by_parts, queries
 from modelcheck.engines.solver.options import ProofOptions, SolverEffort
 from modelcheck.engines.solver.query import Answer, Query
 from modelcheck.engines.solver.strategies import GROUPS
@@ -47,6 +47,7 @@ def line(monkeypatch: pytest.MonkeyPatch, text: str, *undecided: str) -> StepRes
         return ask(query, *more)
 
     monkeypatch.setattr(queries, "ask", giving_up)
+    monkeypatch.setattr(by_parts, "ask", giving_up)
     (result,) = decide(opened(text), None, ProofOptions(suggest=False, self_check=False))
     return result.goal_results[0]
 

@@ -9,7 +9,7 @@ import pytest
 from modelcheck.core.results.proof import ProofVerdict
 from modelcheck.core.results.query_subject import InductiveStep
 from modelcheck.engines.proving import obligations
-from modelcheck.engines.solver import needed_conjuncts, queries
+from modelcheck.engines.solver import by_parts, needed_conjuncts, queries
 from modelcheck.engines.solver.counterexample import Examples
 from modelcheck.engines.solver.induction import Induction
 from modelcheck.engines.solver.needed_conjuncts import NeededConjuncts
@@ -92,6 +92,7 @@ def swamped_solver(monkeypatch: pytest.MonkeyPatch) -> None:
         return Answer("unknown", 0, "it gave up") if is_swamped else ask(query, *more)
 
     monkeypatch.setattr(queries, "ask", giving_up)
+    monkeypatch.setattr(by_parts, "ask", giving_up)
     monkeypatch.setattr(obligations, "ask", giving_up)
 
 

@@ -9,7 +9,7 @@ import pytest
 from modelcheck import describe
 from modelcheck.core.results.query_subject import InductiveStep
 from modelcheck.engines.proving import explanation, obligations, table
-from modelcheck.engines.solver import queries
+from modelcheck.engines.solver import by_parts, queries
 from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.query import Answer, Query
 from modelcheck.proving.decide import decide
@@ -51,6 +51,7 @@ def no_answer_for_one_action(monkeypatch: pytest.MonkeyPatch) -> None:
         return Answer("unknown", 0, "it gave up") if is_stuck else ask(query, *more)
 
     monkeypatch.setattr(queries, "ask", giving_up)
+    monkeypatch.setattr(by_parts, "ask", giving_up)
     monkeypatch.setattr(obligations, "ask", giving_up)
     monkeypatch.setattr(explanation.Explanation, "_search_larger_instances", lambda *_: None)
 

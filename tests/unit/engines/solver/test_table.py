@@ -11,7 +11,7 @@ from modelcheck import describe
 from modelcheck.core.results.proof import Interrupted, ProofResult, ProofVerdict
 from modelcheck.core.results.query_subject import InductiveStep
 from modelcheck.engines.proving import lemmas
-from modelcheck.engines.solver import queries
+from modelcheck.engines.solver import by_parts, queries
 from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.engines.solver.query import Answer, Query
 from modelcheck.language.loading.file import File
@@ -155,6 +155,7 @@ def test_a_pair_without_an_answer_is_told_apart(monkeypatch: pytest.MonkeyPatch)
 
     early: list[ProofResult] = []
     monkeypatch.setattr(queries, "ask", giving_up)
+    monkeypatch.setattr(by_parts, "ask", giving_up)
     monkeypatch.setattr("modelcheck.engines.proving.obligations.ask", giving_up)
     monkeypatch.setattr(
         "modelcheck.engines.proving.explanation.Explanation._search_larger_instances",
@@ -255,6 +256,7 @@ def test_the_last_round_finds_a_counterexample_that_takes_much_work(
         return Answer("unknown", 0, "it gave up") if answer.status == "sat" else answer
 
     monkeypatch.setattr(queries, "ask", giving_up)
+    monkeypatch.setattr(by_parts, "ask", giving_up)
     monkeypatch.setattr("modelcheck.engines.solver.counterexample.Examples.small", lambda *_: None)
     monkeypatch.setattr("modelcheck.engines.proving.table.BRIEF_WORK", 0)
     (result,) = decide(copies(lines="Goal by induction"), None, ProofOptions(suggest=False))

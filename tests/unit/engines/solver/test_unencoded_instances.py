@@ -8,7 +8,7 @@ import pytest
 
 from modelcheck import describe
 from modelcheck.core.results.proof import ProofResult, ProofVerdict
-from modelcheck.engines.solver import queries
+from modelcheck.engines.solver import by_parts, queries
 from modelcheck.engines.solver.formulas.symbols import Unsupported
 from modelcheck.engines.solver.induction import Induction, Situation
 from modelcheck.engines.solver.options import ProofOptions
@@ -59,6 +59,7 @@ def solver(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> N
 
     if request.param == "gives up":
         monkeypatch.setattr(queries, "ask", giving_up)
+        monkeypatch.setattr(by_parts, "ask", giving_up)
 
 
 @pytest.mark.ci_cases(1)
