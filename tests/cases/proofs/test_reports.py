@@ -49,12 +49,12 @@ def test_a_proved_claim_is_not_called_violated(tmp_path):
     assert "violated: AnySize" not in junit.read_text("utf-8")
 
 
-def test_such_a_claim_keeps_its_gaps():
+def test_such_a_claim_names_what_it_assumes():
     text = (HERE / "proved_but_called_violated.model").read_text("utf-8")
     text = text.replace("state\n", "state\n  main\n    n: int = 0\n")
     counter = "action tick\n  limit main.n < 3\n  main.n += 1\n"
     (result,) = modelcheck.prove(load(f"{text}{counter}invariant Small\n  main.n <= 5\n"))
-    assert result.violated_check == "today" and "`Small` beyond the limit" in str(result)
+    assert result.violated_check == "today" and "assumed: limit main.n < 3" in str(result)
 
 
 def counters(count, broken):
