@@ -22,6 +22,7 @@ from modelcheck.core.results.advice import Advice, with_advice
 from modelcheck.core.results.recorded_json import parse_record
 from modelcheck.explaining.advisers import Topic
 from modelcheck.explaining.diagnose.continuation import continued_traces
+from modelcheck.explaining.diagnose.holding_check import holding_check
 from modelcheck.explaining.diagnose.replay import Departure, open_run
 from modelcheck.frontends.commands.record import INDEX, with_preferred_runs, worth_keeping
 from modelcheck.frontends.running.runner import Runner
@@ -75,9 +76,8 @@ def pages(exhibit: Exhibit) -> dict[str, str]:
         check = opened.check
         results.append(opened.result)
     folder = exhibit.record.parent.relative_to(ROOT).as_posix()
-    return rendering.pages(
-        exhibit.file, file.about, check, results, title=exhibit.title, folder=folder
-    )
+    options = {"title": exhibit.title, "folder": folder, "holding": holding_check(file, check)}
+    return rendering.pages(exhibit.file, file.about, check, results, **options)
 
 
 def index() -> str:

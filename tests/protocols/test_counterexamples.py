@@ -5,12 +5,15 @@ from __future__ import annotations
 import re
 import shutil
 from pathlib import Path
+from types import SimpleNamespace
 from xml.etree.ElementTree import fromstring
 
 import pytest
 
+from modelcheck.core.model.model import ExpectProperty
 from modelcheck.core.results.outcome import PropertyResult
 from modelcheck.core.results.recorded_json import parse_record
+from modelcheck.core.results.story import told_failures
 from modelcheck.explaining.diagnose.replay import open_run
 from modelcheck.explaining.runs.traces import explain_trace
 from modelcheck.frontends.commands.record import INDEX
@@ -48,6 +51,21 @@ def test_the_folder_has_what_is_listed_and_nothing_else() -> None:
 
 def test_every_bug_of_the_zoo_is_shown() -> None:
     assert [file for file in FILES if file.startswith("zoo/") and not exhibits_of(file)] == []
+
+
+def test_each_page_names_a_check_that_holds() -> None:
+    pages = (each.record.with_suffix(".md") for each in exhibits())
+    assert [page for page in pages if "is expected to hold" not in page.read_text("utf-8")] == []
+
+
+def test_the_story_of_several_counterexamples_names_the_one_at_which_its_record_opens() -> None:
+    for each in exhibits():
+        record = parse_record(each.record.read_text("utf-8"))
+        failures = [run for run in record.runs if not run.is_witness]
+        if any(run.trace != failures[0].trace for run in failures):
+            expected = tuple(ExpectProperty(run.name, "fails") for run in failures)
+            told = told_failures(SimpleNamespace(doc=record.story, expectations=expected))
+            assert told[:1] == [failures[0].name], f"{each.file} {each.check}"
 
 
 def test_the_index_leads_to_every_page_and_to_no_record() -> None:

@@ -20,7 +20,9 @@ from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult
 from modelcheck.core.results.result import Status
 from modelcheck.core.results.runs.cells import Lane, Slot, merged_lanes, shown_lanes, step_name
 from modelcheck.core.results.runs.explained import ExplainedTrace
+from modelcheck.core.results.story import story_of
 from modelcheck.core.results.trace import Trace
+from modelcheck.explaining.diagnose.holding_check import holding_check
 from modelcheck.explaining.diagnose.replay import Departure, Opened
 from modelcheck.explaining.runs.as_scenario import as_scenario
 from modelcheck.explaining.runs.guards import with_guard_values
@@ -101,6 +103,7 @@ def finding_document(
     assert result.explanation is not None and result.explanation.trace is not None
     picture = picture_of_finding(check, result, only=only, field_names=True)
     check = evolve(check, model=result.model_of_trace(check.model))
+    check = evolve(check, doc=story_of(check, result.name))
     explained = result.explanation.trace
     document = run_document(file, check, explained, picture, only=only, next_steps=next_steps)
     if (beyond := loop_key(result)) is not None and result.trace is not None:
@@ -164,7 +167,7 @@ def record_document(
     result = opened.result
     if not isinstance(result, Departure):
         document = finding_document(file, check, result, only=only, next_steps=next_steps)
-        return document | {"warnings": record_notes(result)}
+        return document | {"warnings": record_notes(result), "holding": holding_check(file, check)}
     if result.trace is None:
         return outdated_document(check.name, result)
     explained = explain_trace(check.model, result.trace)

@@ -7,9 +7,12 @@ const joined = (text) => text.toLowerCase().replace(/[-_]/g, "");
 /** A word, and what may be its singular. A short word such as "dns" has none. */
 const forms = (word) => [word, ...[[/s$/i, ""], [/(?<=[hsx])es$/i, ""], [/ies$/i, "y"]].map(([plural, end]) => (word.length > 3 ? word.replace(plural, end) : word))];
 
+/** The words that only make a phrase of the others: "a sink that duplicates a row". */
+const FILLER = /^(an?|the|that|which|who|its?|their|is|are|of|to|in|on|by|and)$/i;
+
 /** True if a text has each word of the filter. "exactly-once" matches "exactly once", and "timeouts" matches "time-out". */
 const matches = (text, filter) =>
-  filter.split(/\s+/).every((word) => forms(word).some((form) => spaced(text).includes(spaced(form)) || joined(text).includes(joined(form))));
+  filter.split(/\s+/).every((word) => FILLER.test(word) || forms(word).some((form) => spaced(text).includes(spaced(form)) || joined(text).includes(joined(form))));
 
 const searchedText = ({ file, name, title, status, summary, about, headlines, links }) =>
   [file, data.files?.[file], name, title, status, summary, about, headlines, links.map(([text]) => text)].flat().join(" ");

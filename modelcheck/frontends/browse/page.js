@@ -385,6 +385,7 @@ function showRun({ isRefresh }) {
     h("div", { id: "picture" }, h("div", { id: "trace" }, h(stepsOnlyDiffer() ? "div.run.differing" : "div.run", { id: "run" })), h("footer", { id: "legend" })),
     h("aside",
       removedRule(),
+      holdingCheck(),
       h("section", { id: "next" },
         h("nav", h("h2", "Next steps ", h("span.soft", { id: "count" })),
           live && h("button", { id: "undo", onclick: undo, disabled: !canUndo(), title: "Take back the last step (u)" }, "Undo")),

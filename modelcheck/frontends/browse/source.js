@@ -67,6 +67,19 @@ function removedRule() {
     restoring && h("button.plain.accent", { id: "restoring", onclick: () => openCheck(restoring) }, "Run ", h("b", restoring), ", which has this rule"));
 }
 
+/** On the page of a record, the way to a check that holds. The removed rule may offer the same one already. */
+function holdingCheck() {
+  const { holding, file } = data;
+  const { name } = decidingRule() ?? data.removed[0] ?? {};
+  if (!holding || live?.restoring?.[name] === holding) return false;
+  const text = [h("b", holding), ", which is expected to hold"];
+  return h("section", { id: "holding" }, live
+    ? h("button.plain.accent", { onclick: () => openCheck(holding) }, "Run ", text)
+    : h("button.plain.accent", { onclick: () => showSource(file, data.sources[file].findIndex(declares(holding)) + 1) }, "Read ", text));
+}
+
+const declares = (check) => (line) => new RegExp(`^check\\s+${check}\\b`).test(line);
+
 /** Open a whole file over the page, with the lines `from` to `to` marked. */
 function showSource(file, from = 0, to = from) {
   openDialog("reader", file, source([file, 1, data.sources[file].length], {}, [file, from, to]));

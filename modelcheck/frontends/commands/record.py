@@ -17,6 +17,8 @@ from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult
 from modelcheck.core.results.recorded import Recorded
 from modelcheck.core.results.recorded_json import Unreadable, parse_record
 from modelcheck.core.results.selection import unexpected_violations
+from modelcheck.core.results.story import told_first
+from modelcheck.explaining.diagnose.holding_check import holding_check
 from modelcheck.explaining.diagnose.replay import open_run
 from modelcheck.explaining.runs.results import explain_for_record
 from modelcheck.frontends.commands.check import Checking, chosen_checks, remarks
@@ -123,7 +125,10 @@ class Recording:
                 trace = recorded.write(called, file.about, outcome, shown, is_local=is_local)
                 made = {f"{name}.json": trace}
                 explained = [explain_for_record(outcome.check, result) for result in shown]
-                made |= markdown.pages(called, file.about, outcome.check, explained)
+                holding = holding_check(file, check)
+                made |= markdown.pages(
+                    called, file.about, outcome.check, explained, holding=holding
+                )
                 self._write(directory, made)
                 self._remove(directory, name, but=made)
                 written += shown
@@ -136,11 +141,19 @@ class Recording:
         interruption.leave()
 
     def index(self) -> None:
-        """Write the index of everything that is recorded in the directory, if there is anything."""
+        """Write the index of everything that is recorded in the directory.
+
+        If nothing is, no index is created, but that of an earlier command is emptied.
+        """
         with self.out.guarded(f"index of {self.into.as_posix()}"):
-            found = [recorded for _, recorded in known(self.into)]
-            if found:
+            found = [(self._page_of(path), record) for path, record in known(self.into)]
+            if found or (self.into / INDEX).exists():
                 self._write(self.into, {INDEX: markdown.index(found)})
+
+    def _page_of(self, record: Path) -> str:
+        """Return what the index links to: a record's page, or the record if it has lost that."""
+        page = record.with_suffix(".md")
+        return (page if page.is_file() else record).relative_to(self.into).as_posix()
 
     def _write(self, directory: Path, texts: Mapping[str, str]) -> None:
         """Write files that refer to each other: none of them, if a user's file is in the way."""
@@ -242,13 +255,17 @@ def _counted(written: Sequence[PropertyResult]) -> str:
 
 
 def violations(outcome: Outcome) -> list[PropertyResult]:
-    """Return the violations that the check lists and that have a trace, the leading one first."""
+    """Return the violations that the check lists and that have a trace.
+
+    A record opens at the first, below the check's comment. So that is the one which the comment
+    tells of, or else the leading one.
+    """
     listed = [
         result
         for result in outcome.results
         if result.verdict in VIOLATED and result.trace and is_listed(outcome.check, result.name)
     ]
-    return leading_first(outcome, listed)
+    return told_first(outcome.check, leading_first(outcome, listed))
 
 
 def known(directory: Path) -> list[tuple[Path, Recorded]]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from urllib.parse import quote
 
 from modelcheck.core.model.model import Check
@@ -28,11 +28,13 @@ def pages(
     *,
     title: str = "",
     folder: str = ".",
+    holding: str | None = None,
 ) -> dict[str, str]:
     """Render a check's counterexamples as a Markdown page and SVG pictures, keyed by file name.
 
     title   the heading; by default the names of the file and the check
     folder  where the record is, for the commands that open it
+    holding  a check of the file that shows the design without the failure
     """
     made = dict[str, str]()
     record = f"{check.name}.json"
@@ -44,6 +46,9 @@ def pages(
     parts.append(f"{paragraph(about)}  \n{code_span(instance)} {code_span(settings)}".rstrip())
     parts.append(f"To step through [the recorded run]({record}):")
     parts.append(code_block(command_line(["modelcheck", "browse", f"{folder}/{record}"])))
+    if holding is not None:
+        parts.append(f"To run {code_span(holding)}, which is expected to hold:")
+        parts.append(code_block(command_line(["modelcheck", "browse", file, holding])))
     for group in by_trace(findings):
         picture = picture_of_finding(check, group[0])
         name = f"{check.name}.{group[0].name}.svg" if made else f"{check.name}.svg"
@@ -91,8 +96,13 @@ def _in_cell(text: str) -> str:
 # --- the index -----------------------------------------------------------------------
 
 
-def index(recorded: Iterable[Recorded]) -> str:
-    """Render the Markdown index of recorded counterexamples, grouped by folder and file."""
+def index(recorded: Sequence[tuple[str, Recorded]]) -> str:
+    """Render the Markdown index of recorded counterexamples, grouped by folder and file.
+
+    recorded  each record, after the path of its page from the index
+    """
+    if not recorded:
+        return "# Counterexamples\n\nNo trace is recorded.\n"
     lines = [
         "# Counterexamples",
         "",
@@ -102,7 +112,7 @@ def index(recorded: Iterable[Recorded]) -> str:
         "compares the traces with the protocols as they are now.",
     ]
     folder = file = None
-    for recording in recorded:
+    for page, recording in recorded:
         if recording.file.rpartition("/")[0] != folder:
             folder = recording.file.rpartition("/")[0]
             lines += ["", f"## {plain(folder)}"] if folder else []
@@ -110,7 +120,7 @@ def index(recorded: Iterable[Recorded]) -> str:
             file = recording.file
             lines += ["", f"**{plain(file.rpartition('/')[2])}**: {paragraph(recording.about)}", ""]
         runs = ", ".join(_run_text(run) for run in recording.runs)
-        link = quote(f"{recording.file}/{recording.check}.md", errors="surrogateescape")
+        link = quote(page, errors="surrogateescape")
         line = f"- [{plain(recording.check)}]({link}): {plain(runs)}"
         lines.append(f"{line}. {paragraph(recording.story)}" if recording.story else line)
     return "\n".join(lines) + "\n"

@@ -164,6 +164,26 @@ def test_what_fails_no_more_is_removed_when_the_file_is_recorded_again(
     assert "lazy" not in (recorded / "README.md").read_text("utf-8")
 
 
+def test_the_index_is_emptied_when_the_last_failure_is_repaired(
+    recorded: Path, store: Path
+) -> None:
+    store.write_text(store.read_text("utf-8").partition("## The newer write")[0], "utf-8")
+    assert call("record", "store").code == 0
+    assert [path.name for path in recorded.rglob("*.*")] == ["README.md"]
+    index = (recorded / "README.md").read_text("utf-8")
+    assert "No trace is recorded." in index and "](" not in index
+    assert call("record", "store", "--into", "new").code == 0 and not Path("new").exists()
+
+
+def test_the_index_links_to_an_edited_record_whose_page_is_gone(
+    recorded: Path, store: Path
+) -> None:
+    change(recorded / "store/lazy.json", '"story": ""', '"story": "Mine."')
+    change(store, "GOAL = 2\n  expect Full livelocks", "expect holds")
+    assert call("record", "store").code == 0
+    assert "[lazy](store/lazy.json)" in (recorded / "README.md").read_text("utf-8")
+
+
 def test_what_was_not_decided_stays_as_it_was_recorded(recorded: Path, store: Path) -> None:
     before = (recorded / "store/untested.json").read_text("utf-8")
     result = call("record", "store", "--seconds", "0")
@@ -193,6 +213,7 @@ def test_nothing_is_written_outside_of_the_directory(
     monkeypatch.chdir("inside")
     assert call("record", "../store", "untested").code == 0
     assert Path("counterexamples/store/untested.json").exists()
+    assert "(store/untested.md)" in Path("counterexamples/README.md").read_text("utf-8")
     assert call("replay", "counterexamples").code == 0
 
 
