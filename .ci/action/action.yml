@@ -12,8 +12,9 @@ inputs:
     description: "Options of `command`, or by default of the checks, split at white space: `--seconds 600 --junit report.xml`."
     default: ""
   report:
-    description: The name of the artifact with the HTML report of the checks and proofs. Empty for no report.
-    default: modelcheck-report
+    description: The name of the artifact with the HTML report of the checks and proofs. In a matrix, the default ends in the number of the job. Empty for no report.
+    # An upload replaces the artifact of the same name, so each job of a matrix needs its own.
+    default: modelcheck-report${{ strategy.job-total > 1 && format('-{0}', strategy.job-index) || '' }}
 
 runs:
   using: composite
@@ -32,9 +33,8 @@ runs:
       env:
         PYTHON: ${{ steps.python.outputs.python-path }}
       run: |
-        "$PYTHON" -P -m venv "$RUNNER_TEMP/modelcheck"
-        bin="$RUNNER_TEMP/modelcheck/bin"
-        [ -d "$bin" ] || bin="$RUNNER_TEMP/modelcheck/Scripts"
+        source "$GITHUB_ACTION_PATH/environment.sh"
+        "$PYTHON" -P -m venv "$venv"
         "$bin/python" -P -m pip install --quiet --prefer-binary "$GITHUB_ACTION_PATH/../.."
 
     # A failure names its edit if Git has the merge base. No verdict depends on that, so a fetch may fail.
@@ -55,6 +55,7 @@ runs:
       if: ${{ inputs.command != 'prove' }}
       shell: bash
       env:
+        PYTHON: ${{ steps.python.outputs.python-path }}
         FILES: ${{ inputs.files }}
         COMMAND: ${{ inputs.command }}
         OPTIONS: ${{ inputs.options }}
@@ -64,16 +65,16 @@ runs:
           "" | check) ;;
           *) echo "::error::the input 'command' must be check or prove"; exit 2 ;;
         esac
-        bin="$RUNNER_TEMP/modelcheck/bin"
-        [ -d "$bin" ] || bin="$RUNNER_TEMP/modelcheck/Scripts"
+        source "$GITHUB_ACTION_PATH/environment.sh"
         set -o noglob
         words=()
         if [ -n "$GITHUB_BASE_REF" ]; then
           words+=(--base "refs/remotes/origin/$GITHUB_BASE_REF")
         fi
+        [ -n "$COMMAND" ] || words+=(--before-prove)
         words+=($OPTIONS)
         if [ -n "$REPORT" ]; then
-          words+=(--html "$RUNNER_TEMP/modelcheck-report" --append-html)
+          words+=(--html "$report" --append-html)
         fi
         words+=(--format github --paths-only --)
         IFS=$'\r\n'
@@ -84,13 +85,13 @@ runs:
       if: ${{ !cancelled() && steps.install.outcome == 'success' && inputs.command != 'check' }}
       shell: bash
       env:
+        PYTHON: ${{ steps.python.outputs.python-path }}
         FILES: ${{ inputs.files }}
         COMMAND: ${{ inputs.command }}
         OPTIONS: ${{ inputs.options }}
         REPORT: ${{ inputs.report }}
       run: |
-        bin="$RUNNER_TEMP/modelcheck/bin"
-        [ -d "$bin" ] || bin="$RUNNER_TEMP/modelcheck/Scripts"
+        source "$GITHUB_ACTION_PATH/environment.sh"
         set -o noglob
         words=()
         if [ -n "$COMMAND" ]; then
@@ -99,7 +100,7 @@ runs:
           words+=(--waive no-proofs)
         fi
         if [ -n "$REPORT" ]; then
-          words+=(--html "$RUNNER_TEMP/modelcheck-report" --append-html)
+          words+=(--html "$report" --append-html)
         fi
         words+=(--format github --paths-only --)
         IFS=$'\r\n'
@@ -116,7 +117,7 @@ runs:
           fi
         done
         if [ -n "$REPORT" ] && [ "${#skipped[@]}" -gt 0 ]; then
-          "$bin/python" -P "$GITHUB_ACTION_PATH/add_to_report.py" "$RUNNER_TEMP/modelcheck-report" skipped "$reason" "${skipped[@]}"
+          "$bin/python" -P "$GITHUB_ACTION_PATH/add_to_report.py" "$report" skipped "$reason" "${skipped[@]}"
         fi
         [ -n "$COMMAND" ] || [ "${#paths[@]}" -gt 0 ] || exit 0
         exec "$bin/modelcheck" prove "${words[@]}" "${paths[@]}"
@@ -125,10 +126,11 @@ runs:
     - name: Keep the report of a failure red
       if: ${{ failure() && inputs.report != '' }}
       shell: bash
+      env:
+        PYTHON: ${{ steps.python.outputs.python-path }}
       run: |
-        bin="$RUNNER_TEMP/modelcheck/bin"
-        [ -d "$bin" ] || bin="$RUNNER_TEMP/modelcheck/Scripts"
-        "$bin/python" -P "$GITHUB_ACTION_PATH/add_to_report.py" "$RUNNER_TEMP/modelcheck-report" failed
+        source "$GITHUB_ACTION_PATH/environment.sh"
+        "$bin/python" -P "$GITHUB_ACTION_PATH/add_to_report.py" "$report" failed
 
     # No verdict depends on the upload, which GitHub Enterprise Server does not support.
     - name: Upload the report

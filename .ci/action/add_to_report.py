@@ -8,6 +8,7 @@ import sys
 from pathlib import Path
 
 from modelcheck.frontends.browse.static_report import (
+    RED,
     entry,
     skipped_entry,
     write_report,
@@ -19,6 +20,6 @@ entries = written_entries(folder)
 if sys.argv[2] == "skipped":
     reason, *paths = sys.argv[3:]
     entries += (skipped_entry(path, reason) for path in paths)
-elif not any(known["status"] in ("failed", "error", "undecided") for known in entries):
+elif not any(known["status"] in RED for known in entries):
     entries.append(entry("", "modelcheck", "error", "a step of the action failed: see the log"))
 write_report(folder, "modelcheck report", entries)

@@ -5,6 +5,7 @@ commands/         the options and the implementation of each command, and all te
 api/              the public functions, such as `modelcheck.check`
 pytest_plugin.py  runs each check and proof of a `.model` file as a test
 pytest_entry.py   loads that plugin, and keeps pytest from compiling our modules anew
+pytest_report.py  collects and writes the HTML report of that plugin
 browse/           the interactive page for a counterexample, and its server
 lsp/              the language server for editors
 running/          takes a whole file through its checks or proofs, for commands, the API and pytest

@@ -26,6 +26,11 @@ def write_named(path: Path, text: str, mode: str = "w") -> None:
         file.write(text)
 
 
+def names_a_page(path: Path) -> bool:
+    """Return true if a path that may name a directory is meant as one HTML file."""
+    return path.suffix.lower() in (".html", ".htm") and not os.path.isdir(path)
+
+
 def require_inside(folder: Path, directory: Path) -> None:
     """Raise PermissionError unless `directory`, which need not exist, is really in `folder`."""
     if not Path(os.path.realpath(directory)).is_relative_to(os.path.realpath(folder)):

@@ -472,9 +472,12 @@ const showError = () =>
 /** Show the document that an HTML page carries: this page, or one that `load` has fetched. */
 function show(page, { isRefresh = false } = {}) {
   data = JSON.parse(page.getElementById("data").textContent);
-  live = data.live;
   asked = new URLSearchParams(location.search);
-  document.title = page.title;
+  // A report in one file carries all its pages, and the address chooses one.
+  const bundled = Object.entries(data.bundled ?? {}).find(([name]) => name === (asked.get("page") ?? data.opening))?.[1];
+  data = bundled ?? data;
+  live = data.live;
+  document.title = bundled?.title ?? page.title;
   one("main").className = `${data.kind}-page`;
   onhashchange = null;
   ({ run: showRun, matrix: showMatrix, proof: showProof, index: showIndex, error: showError })[data.kind]({ isRefresh });

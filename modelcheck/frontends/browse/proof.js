@@ -5,7 +5,10 @@
 function proofLink(property, ...text) {
   if (live) return link("run", { ...Object.fromEntries(asked), check: data.check, property }, text);
   // A page that was saved by itself has no others.
-  return data.addresses ? h("a", { href: data.addresses[property] + location.search }, text) : text;
+  if (!data.addresses) return text;
+  const href = new URL(data.addresses[property], location.href);
+  if (asked.has("index")) href.searchParams.set("index", asked.get("index"));
+  return h("a", { href }, text);
 }
 
 function lemmaTable({ columns, groups, without_column }) {

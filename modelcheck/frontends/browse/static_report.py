@@ -4,6 +4,9 @@
     DIR/traces/FILE-CHECK-PROPERTY.html
 
 The files are sealed (see `sealed.py`), so one that the user has added or edited stays as it is.
+
+A report named `NAME.html` is one file instead: the index, with the data of all other pages under
+`bundled`. The address `NAME.html?page=FILE-CHECK-PROPERTY` shows one of them.
 """
 
 from __future__ import annotations
@@ -38,6 +41,7 @@ from modelcheck.report.reports import Report
 from modelcheck.support.diagnostics import Label
 from modelcheck.support.sealed import is_replaceable, remove_if_sealed, write_sealed
 from modelcheck.support.text import command_line, prose, visible_lines
+from modelcheck.support.writing import names_a_page, write_named
 
 INDEX = "index.html"
 _TRACES = "traces"
@@ -45,7 +49,10 @@ _TRACES = "traces"
 _FIRST = ("failed", "error", "outdated", "undecided", "warning")
 """The statuses that come first in an index, in this order. The others follow by file."""
 
-_REPEATED = ("warning", "skipped", "note")
+RED = ("failed", "error", "undecided")
+"""The statuses that a command with the exit code 0 does not give."""
+
+_REPEATED = ("error", "warning", "skipped", "note")
 """The statuses of entries that several commands may add to one report, which lists them once."""
 
 
@@ -195,32 +202,90 @@ def rendered(
         addresses = {document["property"]: Path(name).name for name, document in named.items()}
         for name, document in named.items():
             yield name, document | {"index": f"../{INDEX}", "addresses": addresses}
-        findings = filter(None, (document.get("finding") for document in entry["pages"]))
-        headlines = [finding["message"] for finding in findings]  # for the filter
-        # One of `written_entries` has its headlines already. As JSON data, it has no tuples.
-        listed = {"headlines": headlines} | entry | {"pages": [], "links": links}
+        listed = _listed(entry, links)
         if listed["status"] not in _REPEATED or listed not in linked:
             linked.append(listed)
     yield INDEX, index_document(title, linked)
+
+
+def _listed(entry: Document, links: list[tuple[str, str]]) -> Document:
+    """Return an entry as the index has it: with links in place of its pages."""
+    findings = filter(None, (document.get("finding") for document in entry["pages"]))
+    headlines = [finding["message"] for finding in findings]  # for the filter
+    # One of `written_entries` has its headlines already. As JSON data, it has no tuples.
+    return {"headlines": headlines} | entry | {"pages": [], "links": links}
 
 
 def _linked(entries: Iterable[Document]) -> set[str]:
     return {address for entry in entries for _, address in entry["links"]}
 
 
-def written_entries(folder: Path) -> list[Document]:
-    """Return the entries of the report in a folder, if it has one. Raises OSError.
+def is_repeated(report: Report, entries: Sequence[Document]) -> bool:
+    """Return true for an error or a warning that is among the entries of a written report."""
+    return report.notice is not None and _listed(report_entry(report), []) in entries
+
+
+def first_page(path: Path) -> Path:
+    """Return the file that opens the report which `write_report` writes to a path."""
+    return path if names_a_page(path) else path / INDEX
+
+
+def written_entries(path: Path) -> list[Document]:
+    """Return the entries of the report at a path, if there is one. Raises OSError.
 
     Given these, `write_report` keeps their pages.
     """
-    index = folder / INDEX
-    if not (index.exists() and is_replaceable(folder, index)):
+    index = first_page(path)
+    if not index.exists():
+        return []
+    if names_a_page(path):
+        return _unbundled(path)
+    if not is_replaceable(path, index):
         return []
     return list(document_in(index.read_text("utf-8")).get("entries", ()))
 
 
-def write_report(folder: Path, title: str, entries: Iterable[Document]) -> None:
-    """Write a report into a folder, and delete the pages of an earlier one. Raises OSError."""
+def write_report(path: Path, title: str, entries: Iterable[Document]) -> None:
+    """Write a report as one file or into a folder, as the path says. Raises OSError."""
+    if names_a_page(path):
+        write_named(path, page(_bundled(title, entries)))
+    else:
+        _write_folder(path, title, entries)
+
+
+def _bundled(title: str, entries: Iterable[Document]) -> Document:
+    """Build the data of a report in one file."""
+
+    def address(name: str) -> str:
+        return f"?page={Path(name).stem}"
+
+    *others, (_, index) = rendered(title, entries)
+    for listed in index["entries"]:
+        listed["links"] = [(text, address(name)) for text, name in listed["links"]]
+    for _, document in others:
+        document["index"] = address(INDEX)
+        document["addresses"] = {key: address(name) for key, name in document["addresses"].items()}
+    bundled = {Path(name).stem: document for name, document in others}
+    # The index of a single result would only stand between the reader and that result.
+    opening = next(iter(bundled), None) if len(index["entries"]) == 1 else None
+    return index | {"bundled": bundled, "opening": opening}
+
+
+def _unbundled(path: Path) -> list[Document]:
+    """Read the entries of a report in one file, each with its pages again."""
+    try:
+        index = document_in(path.read_text("utf-8"))
+        pages = {f"?page={name}": document for name, document in index["bundled"].items()}
+        return [
+            listed | {"pages": [pages[address] for _, address in listed["links"]], "links": []}
+            for listed in index["entries"]
+        ]
+    except ValueError, KeyError:
+        raise FileExistsError(errno.EEXIST, "it is not a report of modelcheck", str(path)) from None
+
+
+def _write_folder(folder: Path, title: str, entries: Iterable[Document]) -> None:
+    """Write a report into a folder, and delete the pages of an earlier one."""
 
     def is_free(name: str) -> bool:
         return is_replaceable(folder, folder / name)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import sys
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 
 from modelcheck.core.results.result import Status
@@ -35,21 +35,28 @@ def completed(so_far: Iterable[Report], code: int) -> list[Report]:
 
 
 def written(
-    format: str, reports: list[Report], skipped: Mapping[str, str], notes: Iterable[Label] = ()
+    format: str,
+    reports: list[Report],
+    skipped: Mapping[str, str],
+    command: str,
+    notes: Iterable[Label] = (),
+    repeated: Sequence[Report] = (),
 ) -> str:
     """Render reports as "junit", "sarif", "markdown", "summary" or "github" (annotations).
 
-    skipped  the files that the command was not asked to examine, each with the reason
+    skipped   the files that the command was not asked to examine, each with the reason
+    repeated  the reports that the summary and the annotations of the job have already
     """
     root = Path(os.environ.get("GITHUB_WORKSPACE", "")).resolve()
     match format:
         case "junit":
             return junit(reports, skipped)
         case "sarif":
-            return sarif(reports, root, installed_version())
+            return sarif(reports, root, installed_version(), command)
         case "markdown":
             return github.markdown(reports)
         case "summary":
-            return github.markdown(reports, github.SUMMARY_BYTES)
+            return github.markdown(reports, github.SUMMARY_BYTES, repeated)
         case _:
-            return "\n".join(github.annotate(reports, root, notes))
+            new = [report for report in reports if report not in repeated]
+            return "\n".join(github.annotate(new, root, notes))

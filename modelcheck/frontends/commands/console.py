@@ -64,7 +64,7 @@ if TYPE_CHECKING:
     from modelcheck.frontends.browse.page import Document
 
 HTML_REPORT = "html_report"
-"""The name of `--html` in `check` and `prove`, which is a directory. Elsewhere it is one page."""
+"""The name of `--html` in `check` and `prove`, which is a report. Elsewhere it is one page."""
 
 Pace: TypeAlias = "Callable[[Progress], AbstractContextManager[Progress]]"
 
@@ -75,7 +75,8 @@ class Console:
 
     ci_files  the files that `close` writes, by format
     seconds   the value of `--seconds`
-    appends_html  whether the HTML report keeps the entries that its directory has already
+    appends_html  whether the HTML report keeps the entries that it has already
+    command   the name of the command
     write     prints events, or sends them to the main process
     pace      wraps the progress callback for the duration of each search
     """
@@ -86,6 +87,7 @@ class Console:
     seconds: float | None = None
     ledger: Ledger = Factory(Ledger)
     appends_html: bool = False
+    command: str = "check"
     _kept_entries: list[Document] = Factory(list)
     _write: Callable[[Sequence[Event]], None] = Factory(
         lambda self: TextOutput(self.printer, self.format).write, takes_self=True
@@ -217,46 +219,58 @@ class Console:
                     write_file(path, "")
         return self.ledger.exit_code() == AS_EXPECTED
 
-    def _begin_html(self, folder: Path) -> None:
+    def _begin_html(self, path: Path) -> None:
         from modelcheck.frontends.browse.static_report import written_entries  # slow to load
 
         if self.appends_html:
-            with rejecting_unwritable(folder):
-                self._kept_entries.extend(written_entries(folder))
-        self._write_html(folder, [Report("", "modelcheck", Status.UNDECIDED, "did not finish")])
+            with rejecting_unwritable(path):
+                self._kept_entries.extend(written_entries(path))
+        self._write_html(path, [Report("", "modelcheck", Status.UNDECIDED, "did not finish")])
 
-    def _write_html(self, folder: Path, reports: Iterable[Report]) -> None:
+    def _write_html(self, path: Path, reports: Iterable[Report]) -> None:
         from modelcheck.frontends.browse import static_report
 
         entries = [*self._kept_entries, *map(static_report.report_entry, reports)]
         entries += (static_report.note_entry(event.note) for event in self.ledger.noted())
         entries += starmap(static_report.skipped_entry, self.ledger.skipped().items())
-        with rejecting_unwritable(folder):
-            static_report.write_report(folder, "modelcheck report", entries)
+        with rejecting_unwritable(path):
+            if self.appends_html:  # a page that is no report is not replaced by that error either
+                static_report.written_entries(path)
+            static_report.write_report(path, "modelcheck report", entries)
+
+    def _repeated(self, reports: Iterable[Report]) -> list[Report]:
+        """Return the errors and warnings that an earlier command has put into the HTML report."""
+        if not self._kept_entries:
+            return []
+        from modelcheck.frontends.browse.static_report import is_repeated  # slow to load
+
+        return [report for report in reports if is_repeated(report, self._kept_entries)]
 
     def _write_ci_files(self) -> None:
         from modelcheck.frontends.commands.ci_files import completed, written  # slow to load
 
-        skipped = self.ledger.skipped()
+        def reports() -> list[Report]:
+            # This adds an error if the command ended early, so that CI does not see a success.
+            return completed(self.ledger.reports(), self.ledger.exit_code())
+
+        def text_of(format: str) -> str:
+            notes = [event.note for event in self.ledger.noted()]
+            return written(format, reports(), self.ledger.skipped(), self.command, notes, repeated)
+
+        repeated = self._repeated(reports())
         files = dict(self.ci_files)
         summary = os.environ.get("GITHUB_STEP_SUMMARY") if self.format == "github" else None
-        # A repository without proofs gets no empty section below that of its checks.
-        if summary and completed(self.ledger.reports(), self.ledger.exit_code()):
+        # If the proofs have nothing to add, they get no section below that of the checks.
+        if summary and len(reports()) > len(repeated):
             files["summary"] = Path(summary)
         for format, path in files.items():
             with self.guarded(f"writing {path}"):
-                # This adds an error if the command ended early, so that CI does not see a success.
-                reports = completed(self.ledger.reports(), self.ledger.exit_code())
                 if format == HTML_REPORT:
-                    self._write_html(path, reports)
+                    self._write_html(path, reports())
                 else:
-                    mode = "a" if format == "summary" else "w"
-                    write_file(path, f"{written(format, reports, skipped)}\n", mode)
-        if self.format == "github":
-            reports = completed(self.ledger.reports(), self.ledger.exit_code())
-            notes = [event.note for event in self.ledger.noted()]
-            if text := written(self.format, reports, skipped, notes):
-                self.printer.show(text)
+                    write_file(path, f"{text_of(format)}\n", "a" if format == "summary" else "w")
+        if self.format == "github" and (text := text_of(self.format)):
+            self.printer.show(text)
 
     def close(self) -> None:
         """Print the summary line, and write the CI reports and the JSON document."""

@@ -26,6 +26,7 @@ from modelcheck.support.limits import Limits
 def invoke(
     command: Callable[[CheckOptions, Console], object],
     *,
+    name: str,
     settings: SettingsGroup,
     limits: LimitsGroup,
     search: SearchGroup,
@@ -33,7 +34,7 @@ def invoke(
 ) -> int:
     """Run a command within `--total-seconds`, write its reports, and return its exit code."""
     options = CheckOptions(search=_search_options(search, limits), stats=output.stats)
-    out = _console(output, limits)
+    out = _console(name, output, limits)
     out.start_item()
     try:
         with interruption.within(limits.total_seconds), closing(out):
@@ -64,7 +65,7 @@ def _search_options(search: SearchGroup, limits: LimitsGroup) -> SearchOptions:
     )
 
 
-def _console(output: OutputGroup, limits: LimitsGroup) -> Console:
+def _console(command: str, output: OutputGroup, limits: LimitsGroup) -> Console:
     if output.format_ == "text":
         printer = Printer(output.color)
     else:
@@ -77,7 +78,12 @@ def _console(output: OutputGroup, limits: LimitsGroup) -> Console:
     }
     ci_files = {name: path for name, path in paths.items() if path is not None}
     return Console(
-        printer, output.format_, ci_files, seconds=limits.seconds, appends_html=output.appends_html
+        printer,
+        output.format_,
+        ci_files,
+        seconds=limits.seconds,
+        appends_html=output.appends_html,
+        command=command,
     )
 
 

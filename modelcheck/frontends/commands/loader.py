@@ -67,6 +67,7 @@ class Loader:
     proofs  whether names select proofs instead of checks
     inside  the files that were found in a directory, and that no argument names itself
     cache   if given, a file whose result it has is not loaded; the selection must have no names
+    before_prove  whether `prove` runs next on the same paths, so that no check need be left
     """
 
     out: Console
@@ -74,6 +75,7 @@ class Loader:
     files: list[File] = Factory(list)
     inside: list[File] = Factory(list)
     cache: FileCache | None = None
+    before_prove: bool = False
     _paths: set[str] = Factory(set)
     _in_order: list[File | CachedFile] = Factory(list)
 
@@ -130,7 +132,7 @@ class Loader:
         return selected
 
     def to_check(self, selection: Selection) -> list[tuple[File, list[str]]]:
-        """Load like `load`, but skip a directory's libraries and proof files if more remains."""
+        """Load like `load`, but skip a directory's libraries and mere proofs if more remains."""
         return self._announced(self._without_libraries(self._selected(selection)))
 
     def to_check_from(
@@ -155,11 +157,15 @@ class Loader:
     def _without_libraries[AnyFile: File | CachedFile](
         self, selected: list[tuple[AnyFile, list[str]]]
     ) -> list[tuple[AnyFile, list[str]]]:
-        return [
-            (file, names)
-            for file, names in selected
-            if not isinstance(file, File) or _has_own_checks(file) or file not in self.inside
-        ] or selected
+        files = [file for file, _ in selected if isinstance(file, File)]
+        optional = files if self.before_prove else [file for file in files if file in self.inside]
+        to_prove = [file.path for file in optional if file.proofs and not file.checks]
+        libraries = [f.path for f in files if f in self.inside and not _has_own_checks(f)]
+        kept = [pair for pair in selected if pair[0].path not in (*to_prove, *libraries)]
+        if not kept and not (self.before_prove and to_prove):
+            return selected
+        self.out.skip([path for path in to_prove if path not in libraries], "only proofs, no check")
+        return kept
 
     def has_errors(self) -> bool:
         """Return true if an error has been reported, such as a file that cannot be loaded."""

@@ -23,6 +23,7 @@ from modelcheck.frontends.commands.option_groups import (
     SearchGroup,
     SettingsGroup,
 )
+from modelcheck.support.writing import names_a_page
 
 Command: TypeAlias = Callable[..., object]
 Decorator: TypeAlias = Callable[[Command], Command]
@@ -70,6 +71,17 @@ class Output(click.Path):
             advice = "Give the name of the output file directly after the option."
             self.fail(f"{value!r} looks like {kind}, and is never replaced. {advice}", param, ctx)
         return super().convert(value, param, ctx)
+
+
+class ReportPath(Output):
+    """A click parameter type for an HTML report: a directory, or one page."""
+
+    def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> Any:
+        """Validate the path of a report."""
+        path = super().convert(value, param, ctx)
+        if os.path.isfile(path) and not names_a_page(path):
+            self.fail(f"{value!r} is a file. Give a directory, or an .html file.", param, ctx)
+        return path
 
 
 class Bytes(click.ParamType):  # type: ignore[type-arg]
@@ -245,15 +257,15 @@ def reports(
 
 
 def html_report(command: Command) -> Command:
-    """Give a command that has the shared options `--html DIR` and `--append-html`."""
+    """Give a command that has the shared options `--html OUT` and `--append-html`."""
     option_in(
         OutputGroup, "--append-html", "appends_html", is_flag=True,
         help="Add to the report that --html names, instead of replacing it.",
     )(command)  # fmt: skip
     return option_in(
-        OutputGroup, "--html", "html_report", type=click.Path(file_okay=False, path_type=Path),
-        metavar="DIR",
-        help="Write a report into DIR that needs no server: an index, and a page for each trace.",
+        OutputGroup, "--html", "html_report", type=ReportPath(path_type=Path), metavar="OUT",
+        help="Write a report that needs no server: an index, and a page for each trace. OUT is a "
+        "directory, or one file if it ends in .html.",
     )(command)  # fmt: skip
 
 
@@ -318,6 +330,7 @@ def shared(*options: Decorator) -> Decorator:
                 raise click.UsageError("`--append-html` needs `--html`")
             return invoke(
                 partial(command, **_values(context, group=None)),
+                name=context.command.name or "",
                 settings=SettingsGroup(**_values(context, SettingsGroup)),
                 limits=LimitsGroup(**_values(context, LimitsGroup)),
                 search=search,
@@ -362,7 +375,7 @@ def _reject_same_files(given: dict[str, Any]) -> None:
     """Raise click.UsageError if an output file is also an input or another output."""
     read = filter(None, (given.get("file"), *given.get("arguments", ()), *given.get("traces", ())))
     named = {os.path.realpath(path): "FILE" for path in read if os.path.isfile(path)}
-    for name in filter(given.get, (*_REPORTS, "svg", "html")):
-        option = f"`--{name}`"
+    for name in filter(given.get, (*_REPORTS, "svg", "html", "html_report")):
+        option = f"`--{name.removesuffix('_report')}`"
         if (other := named.setdefault(os.path.realpath(given[name]), option)) != option:
             raise click.UsageError(f"{other} and {option} name the same file")

@@ -18,8 +18,8 @@ from modelcheck.frontends.browse.departures import picture_of_departure
 from modelcheck.frontends.browse.documents import record_document
 from modelcheck.frontends.browse.page import Document, page
 from modelcheck.frontends.browse.static_report import (
-    INDEX,
     entry,
+    first_page,
     record_entry,
     record_pages,
     write_report,
@@ -166,12 +166,11 @@ class TracingRecords(Tracing):
             ):
                 self.out.say_apart(text)
 
-    def _write_report(self, folder: Path, paths: Sequence[Path]) -> None:
-        with rejecting_unwritable(folder):
-            write_report(folder, "Recorded traces", map(self._entry, paths))
-        self.out.say(
-            f"wrote {visible((folder / INDEX).as_posix())}: {plural(len(paths), 'record')}"
-        )
+    def _write_report(self, html: Path, paths: Sequence[Path]) -> None:
+        with rejecting_unwritable(html):
+            write_report(html, "Recorded traces", map(self._entry, paths))
+        written = visible(first_page(html).as_posix())
+        self.out.say(f"wrote {written}: {plural(len(paths), 'record')}")
 
     def _entry(self, path: Path) -> Document:
         """Build a record's entry in a report. One that cannot be opened has the reason."""

@@ -30,6 +30,7 @@ _MARKS: dict[CiLabel, str] = {
     "warning": "⚠️",
     "passed": "✅",
 }
+_SAMPLED_MARK = "🎲"
 
 
 def annotate(reports: Sequence[Report], root: Path, notes: Iterable[Label] = ()) -> Iterator[str]:
@@ -81,19 +82,27 @@ def _escaped(text: str, also: str = "") -> str:
     return visible(re.sub(f"[%\r\n{also}]", lambda sign: f"%{ord(sign[0]):02X}", text))
 
 
-def markdown(reports: Sequence[Report], most_bytes: int = COMMENT_BYTES) -> str:
+def markdown(
+    reports: Sequence[Report], most_bytes: int = COMMENT_BYTES, repeated: Sequence[Report] = ()
+) -> str:
     """Format the Markdown summary for GitHub: totals, a section per failure, and a table of passes.
 
     Reports that do not fit into `most_bytes` bytes of UTF-8 are counted in a last line.
+
+    repeated  the reports that an earlier part of the summary shows, and that are only counted
     """
     reports = _worst_first(reports)
     labels = (report.ci_label for report in reports)
     worst: CiLabel = next((label for label in labels if label != "warning"), "warning")
-    parts = [f"## {_MARKS[worst]} modelcheck: {_totals(reports) or 'nothing to check'}\n"]
+    is_sampled = worst == "passed" and any(report.is_sampled for report in reports)
+    mark = _SAMPLED_MARK if is_sampled else _MARKS[worst]
+    parts = [f"## {mark} modelcheck: {_totals(reports) or 'nothing to check'}\n"]
     rows: list[str] = []
     free_bytes = most_bytes - 1000  # the rest is for the lines around them
     left = 0
-    for report in reports:
+    if repeated:
+        parts.append(f"Shown above: {_totals(_worst_first(repeated))}.\n")
+    for report in (report for report in reports if report not in repeated):
         passed = report.ci_label == "passed"
         part = _row(report) if passed else _section(report)
         if (size := len(part.encode()) + 1) > free_bytes:

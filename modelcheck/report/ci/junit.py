@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
 from xml.etree.ElementTree import Element, SubElement, indent, tostring
 
 from modelcheck.report.reports import Report
@@ -26,12 +27,10 @@ def junit(reports: Sequence[Report], skipped: Mapping[str, str] | None = None) -
         suite = SubElement(root, "testsuite", _totals(here), name=name)
         # Jenkins takes what stands before a dot for a package.
         classname = name.removesuffix(".model")
-        for report in here:
+        for report, case in zip(here, _case_names(here), strict=True):
             time = f"{report.seconds:.3f}"
             description = visible(report.summary)
-            test = SubElement(
-                suite, "testcase", classname=classname, name=visible(report.name), time=time
-            )
+            test = SubElement(suite, "testcase", classname=classname, name=case, time=time)
             if report.ci_label == "passed":
                 SubElement(test, "system-out").text = description
             else:
@@ -46,6 +45,21 @@ def junit(reports: Sequence[Report], skipped: Mapping[str, str] | None = None) -
         SubElement(test, "skipped", message=reason)
     indent(root)
     return tostring(root, "us-ascii", xml_declaration=True).decode()  # type: ignore[no-any-return]
+
+
+def _case_names(reports: Sequence[Report]) -> Iterator[str]:
+    """Yield a distinct name for each report of a file: GitLab keeps one test of each name.
+
+    A name gets a line only if it needs one, because CI services follow a test by its name.
+    """
+    counts = Counter(report.name for report in reports)
+    seen = Counter[str]()
+    for report in reports:
+        name = visible(report.name)
+        if counts[report.name] > 1 and report.at is not None:
+            name += f" (line {report.at.line})"
+        seen[name] += 1
+        yield name if seen[name] == 1 else f"{name} #{seen[name]}"
 
 
 def _totals(reports: Sequence[Report], skipped: int = 0) -> dict[str, str]:

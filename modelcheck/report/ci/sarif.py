@@ -27,7 +27,7 @@ _FINGERPRINT = "modelcheck/v1"
 """The key of our fingerprint. GitHub's upload adds its own, `primaryLocationLineHash`."""
 
 
-def sarif(reports: Sequence[Report], root: Path, version: str) -> str:
+def sarif(reports: Sequence[Report], root: Path, version: str, command: str = "check") -> str:
     """Format reports as a SARIF document in ASCII, with paths relative to `root`.
 
     Errors come before warnings. GitHub accepts no result without a location, so such a problem
@@ -55,7 +55,10 @@ def sarif(reports: Sequence[Report], root: Path, version: str) -> str:
             description |= _places(problem.at, problem, root)
             results.append({"ruleId": problem.rule, **description, "partialFingerprints": prints})
     succeeded = all(notification["level"] != "error" for notification in notifications)
-    driver = {"name": "modelcheck", "version": version, "rules": list(rules.values())}
+    # GitHub rejects two runs of one tool in one category. An `automationDetails` would tell them
+    # apart too, but it would override the `category` with which a user uploads them.
+    tool = "modelcheck" if command == "check" else f"modelcheck {command}"
+    driver = {"name": tool, "version": version, "rules": list(rules.values())}
     kept = MOST_RESULTS
     # GitHub limits the compressed size, so halve the number of results until the document fits.
     while True:

@@ -304,8 +304,8 @@ def test_every_front_end_warns_and_passes(project: pytest.Pytester) -> None:
     tested = project.runpytest("m.model", *options, "-Werror::pytest.PytestWarning")
     assert tested.ret == 0 and tested.stdout.str().count(WARNING) == 1
     headline = tested.stdout.str().partition(WARNING)[2].split()[1:4]
-    (entry,) = data_of(project.path / "report" / "index.html")["entries"]
-    assert " ".join(headline) in " ".join(entry["notes"])
+    entry, _ = data_of(project.path / "report" / "index.html")["entries"]
+    assert entry["name"] == "weakened-claim" and " ".join(headline) in entry["summary"]
 
 
 @pytest.mark.parametrize(

@@ -33,8 +33,8 @@ ONLY_IN_COMMANDS = {*OutputGroup._fields, "names", "paths_only", "watch", "total
 """A function returns its result instead of printing it, and runs one file once."""
 
 NOT_IN_FUNCTION = {
-    # Like `--html`, `tla` only writes files. The others are hidden, for work on the engine.
-    "check": {"tla", "emit", "skip", "hand_over"},
+    # Like `--html`, `tla` only writes files. The others are hidden, for the engine or the action.
+    "check": {"tla", "before_prove", "emit", "skip", "hand_over"},
     "prove": {"bound"},  # it runs checks, and has no proofs to return
     "audit": {"shown_runs"},  # it only selects what is printed; the result has every run
 }

@@ -46,6 +46,10 @@ _SKIPPABLE = {phase.replace(" ", "-"): phase for phase in SKIPPABLE}
     help="For debugging, leave out a phase. A check in which it was due does not pass.",
 )  # fmt: skip
 @click.option(
+    "--before-prove", is_flag=True, hidden=True,
+    help="For the GitHub action, which runs `prove` next: skip each file that has only proofs.",
+)  # fmt: skip
+@click.option(
     "--vacuity", type=click.Choice(["error", "warn", "off"]),
     help="How to report properties that are vacuous (trivially true) and actions that are never "
     "enabled.  [default: a property that no check triggers is undecided; warn of the rest, if "
@@ -91,6 +95,7 @@ def run(
     selected: Selection,
     emit: Literal["ir", "layout"] | None,
     skip: tuple[str, ...],
+    before_prove: bool,
     vacuity: Vacuity | None,
     grow: float | None,
     cache: Path | None,
@@ -155,7 +160,8 @@ def run(
         file_cache = FileCache(cache, options, out)
     files: Sequence[tuple[File | CachedFile, list[str]]]
     if start is None:
-        files = Loader(out, cache=file_cache).to_check_or_cached(selected)
+        loader = Loader(out, cache=file_cache, before_prove=before_prove)
+        files = loader.to_check_or_cached(selected)
     else:
         options, files = Loader(out).to_check_from(selected, start, options)
     checking = Checking(options, out, tla=tla, cache=file_cache)

@@ -43,8 +43,8 @@ if TYPE_CHECKING:
 @click.option("--svg", type=OUTPUT_FILE, metavar="OUT", help="Write the trace to OUT as a picture.")
 @click.option(
     "--html", type=Output(path_type=Path), metavar="OUT",
-    help="Write the trace to OUT as a web page. For a directory of records, write a report into "
-    "the directory OUT.",
+    help="Write the trace to OUT as a web page. For a directory of records, write a report, as "
+    "`check --html` does.",
 )  # fmt: skip
 @click.option(
     "--theme", type=click.Choice(["auto", "light", "dark"]), default="auto", show_default=True,

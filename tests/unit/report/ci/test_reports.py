@@ -318,6 +318,36 @@ def test_the_title_of_the_summary_counts_as_the_terminal_does():
     assert github.markdown([expected]).startswith("## ✅ modelcheck: 1 failed as expected\n")
 
 
+@pytest.mark.parametrize(
+    ("others", "mark"), [([], "🎲"), ([Status.PASS], "🎲"), ([Status.FAIL], "❌")]
+)
+def test_a_summary_with_a_sampled_check_lacks_the_mark_of_a_full_pass(others, mark):
+    sampled = Report("m.model", "large", Status.PASS, "sampled", is_sampled=True)
+    reports = [sampled, *(Report("m.model", "small", status, "") for status in others)]
+    assert github.markdown(reports).startswith(f"## {mark} ")
+    assert github.markdown([evolve(sampled, is_sampled=False)]).startswith("## ✅ ")
+
+
+def test_no_two_junit_cases_have_the_same_name():
+    typos = "protocol Light\nstate\n  lamp\n    lit: bool = false\n"
+    typos += "action light\n  lamp.lat := true\naction dim\n  lamp.lut := false\n"
+    Path("light.model").write_text(f"{typos}check small\n  expect holds\n", "utf-8")
+    assert run("check", "light.model", "--junit", "report.xml").code == 2
+    names = [case.get("name") for case in ElementTree.parse("report.xml").iter("testcase")]
+    assert names == ["unknown-variable (line 6)", "unknown-variable (line 8)"]
+    twice = junit.junit([Report("", "bad-setting", Status.UNDECIDED, "", notice="error")] * 2)
+    assert re.findall('<testcase .* name="(.*?)"', twice) == ["bad-setting", "bad-setting #2"]
+
+
+def test_the_sarif_files_of_two_commands_are_of_two_tools_and_have_no_category():
+    """GitHub's upload tells runs apart by these two, and gives a category only to one without."""
+    Path("broken.model").write_text(BROKEN, "utf-8")
+    for command, tool in ("check", "modelcheck"), ("prove", "modelcheck prove"):
+        run(command, "broken.model", "--sarif", "out.sarif")
+        (written,) = json.loads(Path("out.sarif").read_text("utf-8"))["runs"]
+        assert written["tool"]["driver"]["name"] == tool and "automationDetails" not in written
+
+
 def test_the_summary_is_added_to_that_of_the_step(monkeypatch):
     monkeypatch.setenv("GITHUB_STEP_SUMMARY", "step.md")
     Path("step.md").write_text("before\n")

@@ -16,6 +16,7 @@ from pathlib import Path
 import pytest
 import yaml
 
+from tests.command import run
 from tests.system.browse.stock import data_of, statuses
 from tests.system.cli.test_cli import COUNTER, TOO_FAR
 from tests.system.cli.test_sampled import LOCK
@@ -62,6 +63,7 @@ check small
   expect holds
 """
 PROVED = f"{VAULT}lemma Disarmed\n  not vault.armed\nproof Any\n  Closed, Disarmed by induction\n"
+ONLY_PROVED = PROVED.replace("check small\n  expect holds\n", "")
 LACKS_LEMMA = f"{VAULT}proof Any\n  Closed by induction\n"
 
 
@@ -121,6 +123,7 @@ def action(
     runner = {
         "GITHUB_ACTION_PATH": str(folder),
         "GITHUB_STEP_SUMMARY": "../temp/summary.md",
+        "RUNNER_OS": "Linux",
     }
     job = subprocess.CompletedProcess("action", 0, "", "")
     for step in declared["runs"]["steps"]:
@@ -343,6 +346,71 @@ def test_the_report_of_the_action_is_red_if_a_command_does_not_write_its_part(in
     Path("models/counter.model").write_text(PROVED if "command" in inputs else VAULT)
     assert action(**inputs).returncode == 2
     assert statuses(Path("../temp/modelcheck-report"))[0] == ("modelcheck", "error")
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("files", ["models", "models/counter.model"])
+def test_the_action_passes_a_file_that_has_only_a_proof(files):
+    Path("models/counter.model").write_text(ONLY_PROVED)
+    done = action(files=files)
+    assert done.returncode == 0 and "PASS  Any" in done.stdout, done.stdout + done.stderr
+    assert ("Any", "passed") in statuses(Path("../temp/modelcheck-report"))
+    assert "❌" not in Path("../temp/summary.md").read_text("utf-8")
+    assert action(files=files, command="check").returncode == 2
+
+
+def test_check_skips_a_file_with_only_a_proof_if_it_is_not_named_and_more_is_left():
+    Path("models/counter.model").write_text(ONLY_PROVED)
+    assert run("check", "models").code == 2
+    assert run("check", "models", "--before-prove").code == 0
+    Path("models/vault.model").write_text(VAULT)
+    ran = run("check", "models", "--engine", "reference")
+    assert ran.code == 0 and "skipped (only proofs, no check): models/counter.model" in ran.out
+    assert run("check", "models", "models/counter.model", "--engine", "reference").code == 2
+    Path("models/counter.model").write_text(ONLY_PROVED.partition("proof Any")[0])
+    assert run("check", "models/counter.model", "--before-prove").code == 2
+
+
+@pytest.mark.nightly
+def test_the_action_lists_an_error_once_although_both_commands_meet_it():
+    Path("models/counter.model").write_text(PROVED.replace("not vault.open", "not vault.opne"))
+    for others in 0, 1:
+        done = action()
+        assert done.returncode == 2 and done.stdout.count("::error title=unknown variable") == 1
+        listed = statuses(Path("../temp/modelcheck-report"))
+        assert [pair for pair in listed if pair[1] == "error"] == [("unknown-variable", "error")]
+        summary = Path("../temp/summary.md").read_text("utf-8")
+        assert summary.count("error[unknown-variable]") == 1 and "## ✅" not in summary
+        assert summary.count("Shown above: 1 error") == others
+        shutil.rmtree("../temp/modelcheck-report")
+        Path("../temp/summary.md").unlink()
+        Path("models/vault.model").write_text(PROVED)
+
+
+@pytest.mark.nightly
+def test_each_step_of_the_action_tells_python_where_its_library_is(here, monkeypatch):
+    """In a container, the Python of setup-python does not start otherwise. Nor does this one."""
+    wanted = f"{Path(sys.executable).parents[1]}/lib:/theirs"
+    refusal = f"import os\nif os.environ['LD_LIBRARY_PATH'] != {wanted!r}: os._exit(127)\n"
+    (here / "sitecustomize.py").write_text(refusal)
+    monkeypatch.setenv("PYTHONPATH", os.pathsep.join([str(here), *sys.path]))
+    monkeypatch.setenv("LD_LIBRARY_PATH", "/theirs")
+    Path("models/counter.model").write_text(PROVED)
+    Path("plain.model").write_text(VAULT)
+    assert action(files="models\nplain.model", options="--secnods 5").returncode == 2
+    listed = statuses(Path("../temp/modelcheck-report"))
+    assert {("modelcheck", "error"), ("Any", "passed"), ("plain.model", "skipped")} <= set(listed)
+
+
+def test_the_jobs_of_a_matrix_upload_their_reports_under_different_names():
+    inputs = yaml.safe_load((ROOT / ".ci/action/action.yml").read_text())["inputs"]
+    name, _, expression = inputs["report"]["default"].removesuffix("}}").partition("${{")
+    python = expression.replace("&&", "and").replace("||", "or").replace("strategy.job-", "")
+    names = [
+        name + eval(python, {"format": str.format, "index": index, "total": total})
+        for index, total in [(0, 1), (0, 2), (1, 2)]
+    ]
+    assert names == ["modelcheck-report", "modelcheck-report-0", "modelcheck-report-1"]
 
 
 @pytest.mark.nightly
