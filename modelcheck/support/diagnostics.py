@@ -74,6 +74,10 @@ class SpecError(Exception):
         super().__init__("; ".join(d.headline for d in self.diagnostics))
 
 
+class CannotRun(SpecError):
+    """Raised when the system keeps a valid specification from being searched: it is undecided."""
+
+
 @define
 class Collector:
     """Collects the diagnostics of one compilation stage, dropping duplicates."""

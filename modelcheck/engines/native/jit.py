@@ -12,6 +12,7 @@ from attrs import field
 
 from modelcheck.engines.native import compiler
 from modelcheck.engines.native.kernel.abi import CHECKSUM, FOLDER
+from modelcheck.engines.native.layout import Unsupported
 from modelcheck.engines.native.memory import require_address_space
 from modelcheck.support.lazy_attrs import define
 
@@ -27,6 +28,13 @@ _BYTES_PER_CHARACTER = 32
 _BYTES_PER_OPTIMISED_CHARACTER = 128
 _LINKER_BYTES = 1 << 20
 _COPIES_OF_AN_OBJECT_FILE = 4
+
+
+class ExecutionForbidden(Unsupported):
+    """Raised for every model on a system that lets no process run code that it has generated."""
+
+    def __init__(self, what: str = "a system that forbids executable memory") -> None:
+        super().__init__(what)
 
 
 @define(eq=False)
@@ -97,8 +105,13 @@ def object_code(text: str, level: int, parts: Sequence[str] = ()) -> bytes:
 
 
 def link(*codes: bytes) -> Native:
-    """Load object files into this process, to call their functions. Raises OutOfMemory."""
+    """Load object files into this process, to call their functions.
+
+    Raises OutOfMemory and ExecutionForbidden.
+    """
     require_address_space(_LINKER_BYTES + _COPIES_OF_AN_OBJECT_FILE * sum(map(len, codes)))
+    if not compiler.may_execute():
+        raise ExecutionForbidden
     engine = compiler.loaded(codes)
     _give_back()
     return Native(engine)

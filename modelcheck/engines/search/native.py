@@ -28,6 +28,7 @@ from modelcheck.core.results.reasons import NoTimeForTrace, NotInitial
 from modelcheck.engines.native.budget import OutOfMemory
 from modelcheck.engines.native.cluster.exchange import NoCluster
 from modelcheck.engines.native.engine import Answer, NativeRun, NotCompiled, OrderMatters
+from modelcheck.engines.native.jit import ExecutionForbidden
 from modelcheck.engines.native.layout import Unsupported
 from modelcheck.engines.native.options import SearchOptions
 from modelcheck.engines.native.search.checkpoint import NoCheckpoint
@@ -35,7 +36,7 @@ from modelcheck.engines.native.symmetry import symmetry_of
 from modelcheck.engines.reference.replay import with_own_histories
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.engines.search.spot_check import spot_check
-from modelcheck.support.diagnostics import Diagnostic, Label, SpecError
+from modelcheck.support.diagnostics import CannotRun, Diagnostic, Label, SpecError
 from modelcheck.support.effort import charged_to, count_one
 
 if TYPE_CHECKING:
@@ -52,6 +53,14 @@ def rejecting_uncompiled() -> Iterator[None]:
         yield
     except OutOfMemory as error:  # where no limit of the search applies: in a trace
         raise MemoryError(str(error)) from None
+    except ExecutionForbidden:
+        forbidden = Diagnostic(
+            "not-native",
+            "this system forbids executable memory, which the native engine needs",
+            notes=("SELinux and systemd's `MemoryDenyWriteExecute` can do so",),
+            help=("allow it, or use `modelcheck check --engine reference`, which is much slower",),
+        )
+        raise CannotRun([forbidden]) from None
     except Unsupported as unsupported:
         span = unsupported.span
         diagnostic = Diagnostic(

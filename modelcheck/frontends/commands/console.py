@@ -52,7 +52,7 @@ from modelcheck.frontends.commands.terminal import (
 from modelcheck.frontends.commands.text_output import TextOutput
 from modelcheck.report.reports import Report, ReportOptions, with_own_problem
 from modelcheck.report.warning_text import grouped
-from modelcheck.support.diagnostics import Diagnostic, SpecError
+from modelcheck.support.diagnostics import CannotRun, Diagnostic, SpecError
 from modelcheck.support.lazy_attrs import frozen
 from modelcheck.support.sealed import ForeignFile
 from modelcheck.support.source import Span
@@ -320,7 +320,8 @@ class Console:
             self.emit(ExitCode(NOT_DECIDED))
             complain(f"stopped by --seconds: {stage}")
         except SpecError as spec_error:
-            self.report(spec_error.diagnostics)
+            code = NOT_DECIDED if isinstance(spec_error, CannotRun) else INVALID_INPUT
+            self.report(spec_error.diagnostics, code)
         except MemoryError:
             self.emit(ExitCode(NOT_DECIDED))
             complain(f"out of memory: {visible(stage)}")
