@@ -17,6 +17,7 @@ from typing import Any, TypeAlias
 from modelcheck.conformance.records.json_lines import JsonLine
 from modelcheck.support.diagnostics import Diagnostic, Label, SpecError, hint
 from modelcheck.support.recursion import users_recursion_limit
+from modelcheck.support.signatures import parameters_of
 from modelcheck.support.stopping import OutOfTime, polling
 
 MappingFunction: TypeAlias = Callable[..., Any]
@@ -49,7 +50,7 @@ def load_function(target: str) -> MappingFunction:
 def wants_path(function: MappingFunction) -> bool:
     """Return true if a function has a further parameter `path`."""
     try:
-        return "path" in list(inspect.signature(function).parameters)[1:]
+        return any(parameter.name == "path" for parameter in parameters_of(function)[1:])
     except TypeError, ValueError:  # a built-in function may have no signature
         return False
 

@@ -18,6 +18,7 @@ from modelcheck.conformance.drive.adapters.python_names import RESERVED, method_
 from modelcheck.conformance.drive.schedule import Input
 from modelcheck.core.model.model import Model
 from modelcheck.support.diagnostics import Diagnostic, SpecError, hint
+from modelcheck.support.signatures import parameters_of
 
 _SIMILARITY = 0.85
 
@@ -80,7 +81,7 @@ def operations_of(cls: type) -> tuple[Interface, list[Input]]:
         is_method = hasattr(type(method), "__get__") and callable(getattr(cls, name, None))
         if name.startswith("_") or name in RESERVED or not is_method:
             continue
-        parameters = list(inspect.signature(getattr(cls, name)).parameters.values())
+        parameters = parameters_of(getattr(cls, name))
         if not isinstance(method, staticmethod | classmethod):
             del parameters[:1]
         required = [

@@ -144,7 +144,7 @@ class Bypasses:
             # its `port`, and its own to the server, which is among its `inodes`.
             is_to_proxy = host in _PROXY_HOSTS and any(port == proxy.port for proxy in proxies)
             is_proxied = is_to_proxy or any(inode in proxy.inodes for proxy in proxies)
-            if not is_proxied and not any(folder in str(host) for folder in _NAME_SERVICES):
+            if not is_proxied and not _is_of_the_runtime(str(host)):
                 found.setdefault(action, set()).add(f"{host}:{port}" if port else host)
         return {action: sorted(found[action]) for action in sorted(found)}
 
@@ -179,6 +179,15 @@ class Bypasses:
             return send(connection, *arguments, **keywords)
 
         return noting
+
+
+def _is_of_the_runtime(host: str) -> bool:
+    """Return true for a socket that the C library or Python uses for its own purposes."""
+    # `multiprocessing` asks its fork server for each new process. No public name has that address.
+    # The sockets of its managers, in the same folder, do count: they hold shared state.
+    module = sys.modules.get("multiprocessing.forkserver")
+    is_fork_server = module is not None and host == module._forkserver._forkserver_address
+    return is_fork_server or any(folder in host for folder in _NAME_SERVICES)
 
 
 def _normalised(host: str, port: int) -> tuple[str, int]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import io
+import multiprocessing
 import os
 import re
 import stat
@@ -50,13 +51,17 @@ _open_files: WeakKeyDictionary[IO[Any], CallMonitor | None] = WeakKeyDictionary(
 
 
 def file_patches() -> Iterator[FunctionPatch | MethodPatch]:
-    """Yield the replacements for `open`, `FileIO`, `Popen`, and functions of `os` and `fcntl`."""
+    """Yield the replacements for `open`, `FileIO`, processes, and functions of `os` and `fcntl`."""
     yield FunctionPatch(_OPEN, _Builtin(_OPEN, _open))
     yield FunctionPatch(_FILE_IO, _File)
     for name, original in _ORIGINALS.items():
         replacement = _starting(original) if name in _STARTS else _operation(name)
         yield FunctionPatch(original, _Builtin(original, replacement))
     yield MethodPatch(subprocess.Popen, "__init__", _starting(subprocess.Popen.__init__))
+    # Of the start methods of `multiprocessing`, only `fork` calls one of the functions above.
+    for method in {*multiprocessing.get_all_start_methods()} - {"fork"}:
+        process: Any = multiprocessing.get_context(method).Process  # type: ignore[attr-defined]
+        yield MethodPatch(process, "_Popen", staticmethod(_starting(process._Popen)))
 
 
 def forget_buffers(monitor: CallMonitor) -> None:
