@@ -50,7 +50,7 @@ def written(
     root = Path(os.environ.get("GITHUB_WORKSPACE", "")).resolve()
     match format:
         case "junit":
-            return junit(reports, skipped)
+            return junit(reports, skipped, command)
         case "sarif":
             return sarif(reports, root, installed_version(), command)
         case "markdown":

@@ -13,7 +13,9 @@ _TAGS = {"failed": "failure", "not decided": "error", "error": "error"}
 """The XML element for each status. No result is `skipped`: CI services count that as success."""
 
 
-def junit(reports: Sequence[Report], skipped: Mapping[str, str] | None = None) -> str:
+def junit(
+    reports: Sequence[Report], skipped: Mapping[str, str] | None = None, command: str = "check"
+) -> str:
     """Format reports as a JUnit XML document in ASCII. Warnings are left out.
 
     skipped  the files of a directory that were passed over, each with the reason
@@ -27,7 +29,7 @@ def junit(reports: Sequence[Report], skipped: Mapping[str, str] | None = None) -
         suite = SubElement(root, "testsuite", _totals(here), name=name)
         # Jenkins takes what stands before a dot for a package.
         classname = name.removesuffix(".model")
-        for report, case in zip(here, _case_names(here), strict=True):
+        for report, case in zip(here, _case_names(here, command), strict=True):
             time = f"{report.seconds:.3f}"
             description = visible(report.summary)
             test = SubElement(suite, "testcase", classname=classname, name=case, time=time)
@@ -47,7 +49,7 @@ def junit(reports: Sequence[Report], skipped: Mapping[str, str] | None = None) -
     return tostring(root, "us-ascii", xml_declaration=True).decode()  # type: ignore[no-any-return]
 
 
-def _case_names(reports: Sequence[Report]) -> Iterator[str]:
+def _case_names(reports: Sequence[Report], command: str) -> Iterator[str]:
     """Yield a distinct name for each report of a file: GitLab keeps one test of each name.
 
     A name gets a line only if it needs one, because CI services follow a test by its name.
@@ -56,6 +58,9 @@ def _case_names(reports: Sequence[Report]) -> Iterator[str]:
     seen = Counter[str]()
     for report in reports:
         name = visible(report.name)
+        # A pipeline's proof and `--bounded` use the name of a check, and CI merges a job's files.
+        if command == "prove" and report.notice is None and name[:1].islower():
+            name = f"prove:{name}"
         if counts[report.name] > 1 and report.at is not None:
             name += f" (line {report.at.line})"
         seen[name] += 1

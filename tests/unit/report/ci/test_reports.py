@@ -107,8 +107,8 @@ def flow_of(result: dict) -> list[dict]:
         (PROOF, "prove", 0, "P passed", ""),
         (PROOF, "prove -D MAX=3", 1, "P failure", "violated/Small"),
         (PROOF, "prove -D STEP=2", 1, "P failure", "not-inductive/Small"),
-        (COUNTER, "prove --bounded 3", 3, "small error, large passed", "not-decided"),
-        (WRONG, "prove large --bounded 3", 1, "large failure", "violated/Small"),
+        (COUNTER, "prove --bounded 3", 3, "prove:small error, prove:large passed", "not-decided"),
+        (WRONG, "prove large --bounded 3", 1, "prove:large failure", "violated/Small"),
     ],
     ids=lambda value: "" if "\n" in str(value) else value,
 )  # fmt: skip
@@ -337,6 +337,13 @@ def test_no_two_junit_cases_have_the_same_name():
     assert names == ["unknown-variable (line 6)", "unknown-variable (line 8)"]
     twice = junit.junit([Report("", "bad-setting", Status.UNDECIDED, "", notice="error")] * 2)
     assert re.findall('<testcase .* name="(.*?)"', twice) == ["bad-setting", "bad-setting #2"]
+
+
+def test_in_junit_the_proof_of_a_pipeline_has_another_name_than_its_check():
+    reports = [Report("m.model", name, Status.PASS, "") for name in ("orders", "AnySize")]
+    for command, first in ("check", "orders"), ("prove", "prove:orders"):
+        cases = ElementTree.fromstring(junit.junit(reports, command=command)).iter("testcase")
+        assert [case.get("name") for case in cases] == [first, "AnySize"]
 
 
 def test_the_sarif_files_of_two_commands_are_of_two_tools_and_have_no_category():
