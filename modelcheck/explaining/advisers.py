@@ -83,7 +83,7 @@ class Explainer:
         if decided.began is not None or self.options.search.start is not None:
             wanted &= Topic.RUNS | Topic.REPORT  # the others search from the initial states
         if CheckResult.of(decided).simulation is not None:
-            wanted &= ~(Topic.LEADING_RUN | Topic.SYMPTOMS)  # these would search the instance
+            wanted &= ~Topic.LEADING_RUN  # it would search the instance
         path = check.file.path if isinstance(check, LoadedCheck) else ""
         seconds = self.options.limits.seconds
         self.searching = self.searching or Deadline(seconds_of_advice(decided))
@@ -149,6 +149,18 @@ def _runs_without_faults(case: CheckCase, deadline: Deadline) -> Advice | None:
 def _causes_of_symptoms(case: CheckCase, deadline: Deadline) -> Advice | None:
     found = case.causes.of_symptoms(deadline)
     return Advice(symptom_causes=found) if found else None
+
+
+def _has_failed_with_old_reads(case: CheckCase) -> bool:
+    check = case.result.check
+    is_failed = case.result.as_expected is False
+    return is_failed and isinstance(check, LoadedCheck) and bool(check.file.old_reads)
+
+
+def _old_reads(case: CheckCase, deadline: Deadline) -> Advice:
+    from modelcheck.explaining.old_reads.symptoms import behind_failure  # slow to load
+
+    return Advice(notes=behind_failure(case.result, case.explainer.options, deadline))
 
 
 def _report(case: CheckCase, _: Deadline) -> Advice | None:
@@ -249,9 +261,13 @@ OF_A_CHECK: tuple[tuple[Topic, Adviser[CheckCase, Advice]], ...] = (
         Adviser(
             "causes of the symptoms",
             _causes_of_symptoms,
-            lambda case: case.causes.has_symptoms,
+            lambda case: case.result.simulation is None and case.causes.has_symptoms,
             Timing.SEARCHING,
         ),
+    ),
+    (
+        Topic.SYMPTOMS,
+        Adviser("old reads", _old_reads, _has_failed_with_old_reads, Timing.SEARCHING),
     ),
     (Topic.REPORT, Adviser("report", _report, None, Timing.REPORTING)),
     (Topic.FURTHER_SEARCHES, Adviser("causes", _causes, _has_sets_to_try, Timing.SEARCHING)),

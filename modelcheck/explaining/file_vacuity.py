@@ -49,6 +49,10 @@ def vacuity_of(
         lemmas = [name for name, prop in declared(outcomes).items() if is_lemma(prop)]
         found = [w for w in found if not (w.id == "condition-not-needed" and w.subject in lemmas)]
     variants = Variants(options.search, deadline)
+    if file.old_reads and all(outcome.as_expected for outcome in outcomes):
+        from modelcheck.explaining.old_reads.symptoms import behind_dead_code  # slow to load
+
+        found += behind_dead_code(file, outcomes, found, variants)
     if as_errors:
         certain += never_stops(file, outcomes, variants)
         return found + [evolve(warning, severity=Severity.ERROR) for warning in unaccepted(certain)]

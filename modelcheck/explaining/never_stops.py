@@ -9,27 +9,23 @@ A random run usually makes that unnecessary, because most runs of a correct mode
 from __future__ import annotations
 
 from collections.abc import Sequence
-from contextlib import suppress
-from random import Random
 
 from attrs import evolve
 
 from modelcheck.checking.variants.variants import Variants, narrowed_to
-from modelcheck.core.interpreter.frame import Failed
 from modelcheck.core.model.model import Check, Invariant, Model
 from modelcheck.core.model.terms import And, Not, Term, Truth
 from modelcheck.core.results.outcome import Outcome, Verdict
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.explaining.lint.places import warning_at
+from modelcheck.explaining.lint.random_runs import in_a_random_run
 from modelcheck.language.loading.file import File
 from modelcheck.language.parse import tree
 from modelcheck.support.deadline import Deadline
 from modelcheck.support.diagnostics import Diagnostic, listing
-from modelcheck.support.stopping import OutOfTime, giving_up_after, spend
+from modelcheck.support.stopping import OutOfTime
 
 _GOES_ON = "not stopped"  # no property can have this name
-_WORK_FOR_RUNS = 50_000
-_WORK_FOR_A_STEP = 100
 
 
 def never_stops(file: File, outcomes: Sequence[Outcome], variants: Variants) -> list[Diagnostic]:
@@ -81,20 +77,8 @@ def _own_condition(model: Model) -> Term:
 
 def _stops_in_a_random_run(model: Model, deadline: Deadline) -> bool:
     condition = _own_condition(model)
-    actions = [action.name for action in model.actions if not action.fault]
-    random = Random(0)
-    with giving_up_after(_WORK_FOR_RUNS, deadline.is_over), suppress(Failed):
-        semantics = Semantics(model)
-        initial, _ = next(semantics.initial_states())
-        state = initial
-        while not semantics.evaluate(condition, state):
-            spend(_WORK_FOR_A_STEP)
-            random.shuffle(actions)
-            steps = (step for name in actions for step in semantics.steps_of(name, state))
-            following = (step.after for step in steps if step.after and step.after != state)
-            state = next(following, initial) if semantics.is_within_constraint(state) else initial
-        return True
-    return False
+    semantics = Semantics(model)
+    return in_a_random_run(semantics, lambda state: semantics.evaluate(condition, state), deadline)
 
 
 def _may_stop(check: Check, variants: Variants) -> bool:

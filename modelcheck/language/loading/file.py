@@ -9,6 +9,7 @@ from attrs import asdict, evolve, field
 
 from modelcheck.core.model.capacities import Inferred
 from modelcheck.core.model.model import Action, Check, ExpectProperty
+from modelcheck.core.model.old_reads import OldRead
 from modelcheck.core.model.related_checks import Baseline, Growth
 from modelcheck.core.model.settings import Settings, SettingsLike, as_names
 from modelcheck.core.model.view import Change
@@ -114,7 +115,14 @@ class File:
     def warnings(self) -> tuple[Diagnostic, ...]:
         """The warnings about the file's text that no comment accepts, and about its base."""
         about_base = () if self.base_warning is None else (self.base_warning,)
-        return (*unaccepted(self.resolved.warnings), *about_base)
+        shown = (w for w in self.resolved.warnings if not isinstance(w.subject, OldRead))
+        return (*unaccepted(shown), *about_base)
+
+    @property
+    def old_reads(self) -> dict[OldRead, Diagnostic]:
+        """The reads below a write whose warnings are shown only if they explain a symptom."""
+        warnings = unaccepted(self.resolved.warnings)
+        return {w.subject: w for w in warnings if isinstance(w.subject, OldRead)}
 
     @property
     def reachable(self) -> frozenset[str]:

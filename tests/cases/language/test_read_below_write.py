@@ -1,4 +1,4 @@
-"""The warning `read-below-write`: a line may read what a line above it has written."""
+"""The lines that may read what a line above has written, and so may get `read-below-write`."""
 
 from __future__ import annotations
 
@@ -33,8 +33,8 @@ effect compare(node: Node, value: 0..3)
 
 
 def warned_lines(body: str, head: str = "action act(a in Node, b in Node)") -> list[str]:
-    warnings = small_protocol(f"{MODEL}{head}\n{indent(body, '  ')}\n").warnings
-    return [e.primary.span.text for e in warnings if e.id == "read-below-write" and e.primary]
+    file = small_protocol(f"{MODEL}{head}\n{indent(body, '  ')}\n")
+    return [read.line.text for read in file.old_reads]
 
 
 @pytest.mark.slow
@@ -78,7 +78,7 @@ def warned_lines(body: str, head: str = "action act(a in Node, b in Node)") -> l
         "if a == b\n  a.term += 1\nif a != b\n  a.saved := a.term",
     ],
 )
-def test_a_read_below_a_write_gets_one_warning(body: str) -> None:
+def test_a_read_below_a_write_is_listed_once(body: str) -> None:
     last = body.splitlines()[-1].strip()
     assert warned_lines(body) == [last]
     assert warned_lines(body, "effect act(a: Node, b: Node)") == [last]
@@ -101,7 +101,7 @@ def test_a_read_below_a_write_gets_one_warning(body: str) -> None:
         "net.sent -= a.last\na.saved := size(net.sent minus {a.last})",
     ],
 )
-def test_any_other_read_gets_none(body: str) -> None:
+def test_any_other_read_is_not(body: str) -> None:
     assert warned_lines(body) == []
 
 

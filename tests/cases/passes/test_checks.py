@@ -57,8 +57,8 @@ def test_the_command_and_pytest_show_the_warnings(project: pytest.Pytester) -> N
 
 
 def test_an_object_that_returns_the_old_value_gets_a_warning() -> None:
-    (warning,) = edited("object_returns").warnings
-    assert warning.primary and warning.primary.span.text == "returns value"
+    (warning,) = checked(edited("object_returns"))["one"].warnings
+    assert warning.id == "read-below-write" and warning.headline.startswith("line 10 reads")
 
 
 @pytest.mark.parametrize(

@@ -20,13 +20,15 @@ BLOCK = re.compile(r"^```model(?! bad)[^\n]*\n(.*?)^```", re.MULTILINE | re.DOTA
 
 
 def warned_lines(file: File, *ids: str) -> list[str]:
-    return [each.primary.span.text for each in file.warnings if each.id in ids and each.primary]
+    warnings = (*file.warnings, *file.old_reads.values())
+    return [each.primary.span.text for each in warnings if each.id in ids and each.primary]
 
 
 @pytest.mark.ci_cases(6)
 @pytest.mark.parametrize("path", MODELS, ids=lambda path: path.relative_to(ROOT).as_posix())
 def test_a_model_gets_no_warning(path: Path) -> None:
-    assert not load_once(path).warnings
+    file = load_once(path)
+    assert not file.warnings and not file.old_reads
 
 
 @pytest.mark.nightly

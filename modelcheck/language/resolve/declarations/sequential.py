@@ -11,7 +11,9 @@ Where a line may touch a place that a line above it writes, these cases are erro
   order could give another result (`dependent-calls`; `_depends_on` has the exact rule).
 
 Any other line that reads the place gets `read-below-write` as a warning, unless it shows that
-it means the old value (`repeated_updates.py`). The lines that a proof file adds are exempt.
+it means the old value (`repeated_updates.py`). Most such reads are meant, so the warning has an
+`OldRead` as its subject, and is held back until it explains a symptom (`explaining/old_reads`).
+Only a vote that is not counted is reported at once. The lines that a proof file adds are exempt.
 
 The second rule also applies between the iterations of a `for` block. Throughout, `keys` holds what
 is known about the local names, such as `a != b`, by which `a.x` and `b.x` are different places.
@@ -26,6 +28,7 @@ from weakref import WeakKeyDictionary
 
 from modelcheck.core.model import statements as stmt
 from modelcheck.core.model import terms as core
+from modelcheck.core.model.old_reads import OldRead
 from modelcheck.core.model.variables import Variable
 from modelcheck.language.resolve.declarations.accesses import (
     Access,
@@ -40,6 +43,7 @@ from modelcheck.language.resolve.declarations.accesses import (
 from modelcheck.language.resolve.declarations.fresh_calls import validate_fresh_calls
 from modelcheck.language.resolve.declarations.proof_ghosts import is_added_block
 from modelcheck.language.resolve.declarations.repeated_updates import repeats_update
+from modelcheck.language.resolve.declarations.uncounted_votes import leaves_out_vote
 from modelcheck.language.resolve.expressions.context import ElaborationContext
 from modelcheck.language.resolve.symbols.names import SymbolTable
 from modelcheck.support.diagnostics import Collector, Label, Severity
@@ -82,6 +86,7 @@ def validate_order(
     accesses = _accesses_for(terms, tuple(module.state.variables))
     checker = _SequentialChecker(
         accesses,
+        body,
         module=module.instance,
         collector=terms.collector,
         sequential=sequential,
@@ -103,6 +108,7 @@ def _accesses_for(terms: ElaborationContext, variables: Sequence[Variable]) -> A
 @frozen
 class _SequentialChecker:
     accesses: Accesses
+    body: Sequence[stmt.Statement]
     module: str
     collector: Collector
     sequential: Container[Span] | None
@@ -223,7 +229,7 @@ class _SequentialChecker:
         if line is None or not (above or earlier):
             return
         is_sequential = self.sequential is None or line in self.sequential
-        old_read: tuple[Access, Span] | None = None
+        old_read: tuple[Access, Access, Span] | None = None
         for access in sorted(made, key=lambda access: access.kind is not Kind.READ):
             for number, (write, at) in enumerate((*above, *earlier)):
                 if at is None or not access.may_overlap(write):
@@ -234,14 +240,14 @@ class _SequentialChecker:
                         self._reject_read(access, at, line)
                         return
                     if self.warns and not old_read and not _means_old_value(access, code, above):
-                        old_read = access, at
+                        old_read = access, write, at
                 if _depends_on(access, write):
                     self._reject_call(access, line, at, is_above=is_above)
                     return
                 if self.warns and access.kind is Kind.RESET and write.kind is not Kind.RESET:
                     self._warn_of_surviving_write(write, at, line)
         if old_read and not self._has_warned_of(line):
-            self._warn_of_read(*old_read, line)
+            self._warn_of_read(*old_read, line, code)
 
     def _has_warned_of(self, line: Span) -> bool:
         """A line of a template is checked for each of its instances, but needs one warning."""
@@ -252,13 +258,18 @@ class _SequentialChecker:
         )
         return Label(one_line(line)) in earlier
 
-    def _warn_of_read(self, read: Access, written: Span, line: Span) -> None:
+    def _warn_of_read(
+        self, read: Access, write: Access, written: Span, line: Span, code: object
+    ) -> None:
+        name = read.variable.full_name
+        is_slip = leaves_out_vote(code, write.node, self.body)
         self.collector.error(
             "read-below-write",
-            f"this reads `{read.variable.full_name}` from before the write in line {written.line}",
+            f"this reads `{name}` from before the write in line {written.line}",
             one_line(line),
             help=("for the new value, use `let next = ...`; for the old, move this line up",),
             severity=Severity.WARNING,
+            subject=None if is_slip else OldRead(name, one_line(line), written),
         )
 
     def _reject_read(self, read: Access, written: Span, line: Span) -> None:

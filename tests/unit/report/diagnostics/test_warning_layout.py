@@ -49,15 +49,16 @@ check three
 """
 """Of its three reads below a write, only that in `close` does not repeat the update."""
 
-WITH_MORE_WARNINGS = BALLOT.replace(" union {n})", ")").replace(
+COUNTED_TWICE = "majority(office.votes)\n  let enough = size(office.votes) >= 2"
+WITH_MORE_WARNINGS = BALLOT.replace("majority(office.votes union {n})\n", COUNTED_TWICE).replace(
     "check three", "invariant Typed\n  office.round <= 1\n\ncheck three"
 )
-"""It has a second `read-below-write`, and a `tautology`, which is reported after the search."""
+"""It has two `read-below-write`, and a `tautology`, which is reported after the search."""
 
 
-def test_only_the_read_that_does_not_repeat_its_update_gets_a_warning() -> None:
-    (warning,) = load(BALLOT).warnings
-    assert warning.primary and warning.primary.span.text == "office.winner  := office.pending"
+def test_only_the_read_that_does_not_repeat_its_update_is_listed() -> None:
+    (read,) = load(BALLOT).old_reads
+    assert read.line.text == "office.winner  := office.pending"
 
 
 def test_warnings_share_their_help_and_leave_the_last_screen_to_the_failure(here: Path) -> None:
@@ -65,7 +66,7 @@ def test_warnings_share_their_help_and_leave_the_last_screen_to_the_failure(here
     out = run("check", "ballot.model", "--engine", "reference").out
     above, _, below = out.partition("FAIL  three")
     assert above.count("warning[read-below-write]") == 2
-    assert above.count("help: for the new") == 1 and "(ballot.model:28)\n" in above
+    assert above.count("help: for the new") == 1 and "(ballot.model:24)\n" in above
     assert len(below.splitlines()) < 40
     late = "warning[tautology]: `Typed` is true for every state that the types allow"
     assert f"\n{late} (ballot.model:35)\n" in below and "-->" not in below.partition(late)[2]

@@ -1,0 +1,1 @@
+"""Traces, notes and warnings that once misled their reader."""
