@@ -22,6 +22,10 @@ _ALL_SHORTCUTS_WORK = 1 << 13
 """Budgets in units of `Replayer.work`: for deleting steps, for the search from the initial states,
 for the search from one state of the path, and for all searches of that last kind together."""
 
+_MOST_PIECES = 256
+"""A pass replays the rest of the path for each piece that it tries to delete. So a long path is cut
+into no more than about this many, which keeps the time in proportion to its length."""
+
 _WORK_PER_EDIT = 50
 """The cost of Python's work on one edit."""
 
@@ -159,8 +163,10 @@ class Shortener:
     # --- leaving out ---
 
     def leave_out(self) -> None:
-        """Delete runs of steps, halving their length until no single step can be deleted."""
+        """Delete pieces of the path, halving their length until none of the least can go."""
         limit = self.replayer.work + _DELETING_WORK
+        if self._least_piece > 1:
+            self._leave_out_actions()
         size = max(1, len(self.path) // 2)
         while len(self.path):
             shorter = False
@@ -175,9 +181,21 @@ class Shortener:
                     end = min(first, len(self.path))
                 else:
                     end = first
-            if size == 1 and not shorter:
+            if size <= self._least_piece and not shorter:
                 return
-            size = max(1, min(size // 2, len(self.path) // 2))
+            size = max(self._least_piece, min(size // 2, len(self.path) // 2))
+
+    @property
+    def _least_piece(self) -> int:
+        return max(1, len(self.path) // _MOST_PIECES)
+
+    def _leave_out_actions(self) -> None:
+        """Delete all steps of each action that is not needed, which no long piece would isolate."""
+        for action in dict.fromkeys((*self.faults, *(label[0] for label in self.path.labels))):
+            path = self.path
+            others = [label for label in path.labels if label[0] != action]
+            if (moves := self.replayer.replay(path.states[0], others, self.goal)) is not None:
+                self._accept(path.up_to(0).followed_by(moves))
 
     def _without(self, first: int, end: int) -> bool:
         """Delete the steps in `range(first, end)` if the event still occurs; return true if so."""
