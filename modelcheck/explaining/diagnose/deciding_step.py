@@ -38,7 +38,7 @@ from modelcheck.explaining.diagnose.differing_steps import (
     replayed_in_baseline,
 )
 from modelcheck.explaining.diagnose.needed_edit import edit_behind_trace, repairing_edit
-from modelcheck.explaining.diagnose.recurrence import recurs
+from modelcheck.explaining.diagnose.recurrence import holds_in_graph, recurs
 from modelcheck.language.loading.file import LoadedCheck
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.source import Span
@@ -138,6 +138,9 @@ def _replays(
 
 def _removes_violation(replay: BaselineReplay, result: PropertyResult) -> bool:
     """Return true unless a similar run of the baseline has the same violation."""
+    if result.at_limit is not None:
+        # Many different runs use up a limit. That this one differs in the baseline shows nothing.
+        return holds_in_graph(replay.semantics.model, result.name)
     if replay.start is None:
         return True
     # No check says that another setting of a stage is any better, so it needs more evidence.

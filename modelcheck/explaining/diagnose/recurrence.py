@@ -60,13 +60,24 @@ def needs_state_graph(result: PropertyResult) -> bool:
     return result.kind in ("liveness", "always possible", "refines")
 
 
-def _recurs_in_graph(model: Model, name: str, allowed: set[str]) -> bool | None:
+def _result_in_graph(model: Model, name: str) -> PropertyResult:
     from modelcheck.engines.reference import engine  # most failures never need it
 
     check = Check(name, evolve(model, scenarios=()), (ExpectHolds(),))
     deadline = Deadline(None).interrupted_by(current_condition())
     limits = Limits(states=_MOST_IN_GRAPH)
-    found = engine.check(check, limits, keep_going=True, control=Control(deadline))[name]
+    return engine.check(check, limits, keep_going=True, control=Control(deadline))[name]
+
+
+def holds_in_graph(model: Model, name: str) -> bool:
+    """Return true if a short search shows that a property holds in a model."""
+    return (
+        bool(model.find_property(name)) and _result_in_graph(model, name).verdict is Verdict.HOLDS
+    )
+
+
+def _recurs_in_graph(model: Model, name: str, allowed: set[str]) -> bool | None:
+    found = _result_in_graph(model, name)
     if found.verdict in VIOLATED and found.trace is not None:
         return all(step.action.name in allowed for step in found.trace.steps)
     return False if found.verdict is Verdict.HOLDS else None

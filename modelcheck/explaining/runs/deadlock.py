@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from contextlib import suppress
 from typing import Any
 
 from modelcheck.core.interpreter.frame import Failed, Frame
 from modelcheck.core.model.model import Action, Model
+from modelcheck.core.model.statements import Bind, Guard
 from modelcheck.core.model.terms import Binder, Values
 from modelcheck.core.model.types import END, Union
 from modelcheck.core.model.values import State
+from modelcheck.core.model.visit import conjuncts
 from modelcheck.core.results.trace import Trace
 from modelcheck.engines.reference.attempts import (
     ChoiceAttempt,
@@ -27,7 +30,6 @@ from modelcheck.explaining.diagnose.pending_goals import PendingGoal, pending_go
 from modelcheck.explaining.diagnose.settled import settled_condition
 from modelcheck.explaining.runs.disabled import branch_notes, described, waiting_processes
 from modelcheck.explaining.runs.idle_limits import idle_limit_notes
-from modelcheck.support.text import plural
 
 _MOST_DISABLED = 6
 
@@ -56,21 +58,53 @@ def deadlock_notes(model: Model, trace: Trace) -> tuple[str, ...]:
 
 
 def _disabled_actions(semantics: Semantics, actions: list[Action], state: State) -> Iterator[str]:
-    """Yield why actions are disabled: the file's own first, and of those the ones that wait."""
-    found: list[tuple[Action, ChoiceAttempt]] = []
+    """Yield why the actions that are closest to being enabled are not, and name the others."""
+    found: list[tuple[tuple[int, ...], Action, ChoiceAttempt]] = []
     for action in actions:
         tried = list(attempts(semantics, action, state))
         waiting = [attempt for attempt in furthest_by_process(action, tried) if _has_begun(attempt)]
+        shown = _distinct(action, waiting, state) or [furthest(tried)]
+        # One action with many members must not take the place of all others.
         found += (
-            (action, attempt) for attempt in _distinct(action, waiting, state) or [furthest(tried)]
+            ((number > 0, *_distance(semantics, action, attempt, state)), action, attempt)
+            for number, attempt in enumerate(shown)
         )
     # That a channel is empty is no news: the trace shows where its messages went.
-    found = [pair for pair in found if not _lacks_a_message(pair[1])] or found
-    found.sort(key=lambda pair: (pair[0].is_of_module, not _has_begun(pair[1])))
-    for action, attempt in found[:_MOST_DISABLED]:
+    found = [entry for entry in found if not _lacks_a_message(entry[2])] or found
+    found.sort(key=lambda entry: entry[0])
+    closest = sorted(found[:_MOST_DISABLED], key=lambda entry: entry[0][1:])
+    for _, action, attempt in closest:
         yield described(action, attempt, state)
-    if left := len(found[_MOST_DISABLED:]):
-        yield f"and {plural(left, 'more disabled action')}"
+    explained = {action.name for _, action, _ in closest}
+    others = dict.fromkeys(f"`{a.name}`" for _, a, _ in found if a.name not in explained)
+    if others:
+        yield f"also disabled: {', '.join(others)}; `modelcheck why-not` says why"
+
+
+def _distance(
+    semantics: Semantics, action: Action, attempt: ChoiceAttempt, state: State
+) -> tuple[int, ...]:
+    """Rank an attempt: last if it meets no condition, and otherwise by how many it lacks."""
+    values = [False]
+    if isinstance(attempt.answer, GuardFalse):
+        values = list(_conditions(semantics, action, Frame(state, dict(attempt.answer.names))))
+    has_message = any(
+        _takes_a_message(binder) for binder in action.binders[: len(attempt.arguments)]
+    )
+    met = values.count(True) + has_message
+    waits = has_message or _has_begun(attempt)
+    return not (met or waits), action.is_of_module, values.count(False), not waits, -met
+
+
+def _conditions(semantics: Semantics, action: Action, frame: Frame) -> Iterator[bool]:
+    """Yield the value of each conjunct of the guards, also of those below a false one."""
+    of = semantics.evaluators.of
+    with suppress(Failed):  # the rest relies on a condition that is false
+        for guard in action.guards:
+            if isinstance(guard, Bind):
+                frame.names[guard.name] = of(guard.value)(frame)
+            elif isinstance(guard, Guard):
+                yield from (bool(of(part)(frame)) for part in conjuncts(guard.condition))
 
 
 def _distinct(action: Action, tried: list[ChoiceAttempt], state: State) -> list[ChoiceAttempt]:
@@ -90,9 +124,13 @@ def _distinct(action: Action, tried: list[ChoiceAttempt], state: State) -> list[
 
 def _lacks_a_message(attempt: ChoiceAttempt) -> bool:
     match attempt.answer:
-        case NothingToChoose(Binder(domain=Values(term)), ruled_out=False):
-            return is_channel(term, private=True)
+        case NothingToChoose(binder, ruled_out=False):
+            return _takes_a_message(binder)
     return False
+
+
+def _takes_a_message(binder: Binder) -> bool:
+    return isinstance(binder.domain, Values) and is_channel(binder.domain.term, private=True)
 
 
 def _has_begun(attempt: ChoiceAttempt) -> bool:

@@ -8,9 +8,9 @@ from modelcheck.core.results.trace import Trace, is_rough
 from modelcheck.support.diagnostics import listing
 
 
-def loop_notes(loop: EndlessLoop, trace: Trace) -> tuple[str, str]:
-    """Return the note that says what the run shows, and the one on how to go on."""
-    return _claim(loop, trace), _repair(loop)
+def loop_notes(loop: EndlessLoop, trace: Trace) -> tuple[str, ...]:
+    """Return the note that says what the run shows, and if something grows, one on bounding it."""
+    return _claim(loop, trace), *([_repair(loop)] if loop.growth else [])
 
 
 def _claim(loop: EndlessLoop, trace: Trace) -> str:

@@ -37,7 +37,7 @@ _MOST_LOSSES = 4
 
 _NEVER = {
     "leads to": "never true after that",
-    "always eventually": "eventually stays false forever",
+    "always eventually": "from some step on, never true again",
     "eventually": "never true",
     "eventually always": "never stays true forever",
 }
@@ -73,7 +73,7 @@ def missed_goal_notes(
     obligation  the violated obligation, if it is known
     """
     if result.endless_loop is not None and result.trace is not None:
-        claim, repair = loop_notes(result.endless_loop, result.trace)
+        claim, *repair = loop_notes(result.endless_loop, result.trace)
         return (claim, *_cause_notes(model, obligation, result), repair)
     if result.at_limit is not None:
         return at_limit_notes(model, result)

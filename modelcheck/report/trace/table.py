@@ -270,6 +270,8 @@ def footnotes(picture: Picture, idle: Sequence[Column]) -> Iterator[str]:
     """Yield the notes below a trace table: loop, stale reads, the `idle` lanes, names."""
     if picture.loops:
         start = f"step {picture.loop}" if picture.loop else "the initial state"
+        if any(row.fault and row.number == picture.loop for row in picture.rows):
+            start = f"the state after {start}"  # or the fault would seem to be repeated
         yield picture.with_shift(f"loop back to {start}")
     elif picture.loop is not None:
         yield "from here on the goal is never reached"

@@ -4,10 +4,11 @@ A lane is a group, or one member of the `each` groups over one type; channels
 come last. The format of a lane depends on its variables alone, so that all its
 cells read alike:
 
-    short   one variable, or two that are no collections: their values, in the order of the
-            file, all of them whenever one has changed: `1, n1`; the heading has their names
+    short   one variable, or two that are no collections or records: their values, in the order
+            of the file, all of them whenever one has changed: `1, n1`; the heading has their names
     named   otherwise: what has changed, by name: `log ++ [2], term=3`; of a map only the keys that
-            have changed, of a set or bag what was added `+` or removed `-`
+            have changed, of a record only the fields, of a set or bag what was added `+` or
+            removed `-`
     channel what was sent `+`, delivered `-`, or lost `x` (removed by a fault); of a variable
             that is no set or bag what has changed: `acks[n1]={}`
 
@@ -36,6 +37,7 @@ from modelcheck.core.model.types import (
     Bag,
     Bool,
     DeclaredRange,
+    Field,
     Int,
     Map,
     Option,
@@ -140,7 +142,7 @@ class Lane:
     @property
     def _short(self) -> bool:
         rest = self._rest
-        plain = len(rest) == 2 and not any(_is_collection(slot.variable.type) for slot in rest)
+        plain = len(rest) == 2 and not any(_has_parts(slot.variable.type) for slot in rest)
         return not (self.spelled or self.processes) and (len(rest) <= 1 or plain)
 
     @property
@@ -281,8 +283,16 @@ def _is_set_or_bag(slot: Slot) -> bool:
     return isinstance(slot.variable.type, Set | Bag)
 
 
-def _is_collection(type_: Type) -> bool:
-    return isinstance(type_, Set | Bag | Seq | Map)
+def _has_parts(type_: Type) -> bool:
+    return isinstance(type_, Set | Bag | Seq | Map) or bool(_record_fields(type_))
+
+
+def _record_fields(type_: Type) -> tuple[Field, ...]:
+    """Return the fields of a record that has several; () for any other type."""
+    if not isinstance(type_, Union) or len(type_.variants) != 1 or type_.is_process:
+        return ()
+    fields = type_.variants[0].fields
+    return fields if len(fields) > 1 else ()
 
 
 def _changed(place: str, type_: Type, before: Value, after: Value, slot: Slot) -> str:
@@ -300,7 +310,17 @@ def _changed(place: str, type_: Type, before: Value, after: Value, slot: Slot) -
         if slot.as_updates and not isinstance(type_, Seq):
             return visible(", ".join(f"{place} {sign}= {text}" for sign, text in changes))
         return visible(" ".join([place, *chain(*changes)]).lstrip())
-    return visible(f"{place}={show(type_, after, slot.field_names)}".removeprefix("="))
+    whole = visible(f"{place}={show(type_, after, slot.field_names)}".removeprefix("="))
+    if not (fields := _record_fields(type_)):
+        return whole
+    assert isinstance(before, tuple) and isinstance(after, tuple)
+    parts = [
+        _changed(f"{place or slot.variable.name}.{field.name}", field.type, old, new, slot)
+        for field, old, new in zip(fields, before[1:], after[1:], strict=True)
+        if old != new
+    ]
+    # If most of a small record is new, it reads better as one value.
+    return parts[0] if len(parts) == 1 else min(whole, ", ".join(parts), key=len)
 
 
 def _difference(
