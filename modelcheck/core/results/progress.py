@@ -16,7 +16,11 @@ from modelcheck.core.results.outcome import Coverage, Machines, PropertyResult
 from modelcheck.support.lazy_attrs import frozen
 
 _LONG_SECONDS = 20
-"""A search is long if it has run for this time, and is not expected to end within as much again."""
+_LONG_REST_SECONDS = 60
+"""A search is long if it has run for the first time, and is not expected to end within the second.
+
+If its size cannot be estimated yet, it must have run for the second.
+"""
 
 
 @frozen
@@ -98,7 +102,9 @@ class Snapshot:
         if self.seconds < _LONG_SECONDS or self.checking is not None or has_ended:
             return False
         guess = self.estimate
-        return guess is None or guess.early or self.seconds * (guess.factor - 1) > _LONG_SECONDS
+        if guess is not None and self.seconds * (guess.factor - 1) > _LONG_REST_SECONDS:
+            return True
+        return (guess is None or guess.early) and self.seconds >= _LONG_REST_SECONDS
 
 
 Progress: TypeAlias = Callable[[Snapshot], None]

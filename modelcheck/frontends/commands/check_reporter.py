@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager
 from functools import partial
 
-from attrs import evolve
+from attrs import Factory, evolve
 
 from modelcheck.checking.options import CheckOptions
 from modelcheck.core.results.check_result import CheckResult
@@ -56,10 +56,12 @@ class TerminalReporter(RunReporter):
     _shown: Outcome | None = None
     _has_report: bool = False
     _earlier_bugs: int = 0
+    _progress_notes: set[str] = Factory(set)  # their subjects, so that no phase repeats one
 
     def check_started(self) -> None:
         interruption.leave()
         self._has_report = False
+        self._progress_notes.clear()
         self._earlier_bugs = self.out.ledger.bug_count()
 
     def warning(self, warning: Diagnostic) -> None:
@@ -68,7 +70,7 @@ class TerminalReporter(RunReporter):
     @contextmanager
     def searching(self, label: str, seconds: float | None, deadline: Deadline) -> Iterator[Control]:
         interruption.start_item(seconds, deadline)  # the report shares the time limit of its search
-        with self.out.progress(label) as advance:
+        with self.out.progress(label, self._progress_notes) as advance:
             yield Control(deadline.interrupted_by(interruption.acknowledged_stop), advance)
 
     def searched(self, outcome: Outcome) -> None:

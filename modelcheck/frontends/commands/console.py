@@ -295,10 +295,10 @@ class Console:
     # --- time limits and errors ---
 
     @contextmanager
-    def progress(self, label: str) -> Iterator[Progress]:
-        """Provide the progress callback of a search."""
-        is_unlimited = self.seconds is None
-        with progress(label, is_unlimited=is_unlimited) as advance, self._pace(advance) as paced:
+    def progress(self, label: str, said: set[str] | None = None) -> Iterator[Progress]:
+        """Provide the progress callback of a search. `said` is as in `terminal.progress`."""
+        shown = progress(label, is_unlimited=self.seconds is None, said=said)
+        with shown as advance, self._pace(advance) as paced:
             yield paced
 
     def start_item(self) -> None:

@@ -38,6 +38,8 @@ _ADVICE = (
     "add `--seconds 60`, or see `modelcheck explain does-not-finish`"
 )
 
+_DECIDED = "what is decided"  # the subject of a note; no property has this name
+
 NARROWEST = 40
 """The minimum width of a report, in columns."""
 
@@ -170,16 +172,21 @@ def _wraps_lines() -> bool:
 
 
 @contextmanager
-def progress(label: str, *, is_unlimited: bool = False) -> Iterator[Progress]:
+def progress(
+    label: str, *, is_unlimited: bool = False, said: set[str] | None = None
+) -> Iterator[Progress]:
     """Provide a search progress callback that reports on standard error.
 
     The callback prints violations as they are found, and on a terminal also a progress line.
 
     is_unlimited  true if there is no `--seconds`; a long search then gets a note on what to try,
                   and one as soon as some properties are known to hold
+    said          the subjects of the notes so far, if the searches of one check share them
     """
-    reported: set[str] = set()
-    needs_advice = needs_decided = is_unlimited
+    reported = set() if said is None else said
+
+    def is_due(subject: str) -> bool:
+        return is_unlimited and subject not in reported and not interruption.is_requested()
 
     def show(line: str) -> None:
         if bar is None:
@@ -188,15 +195,14 @@ def progress(label: str, *, is_unlimited: bool = False) -> Iterator[Progress]:
             bar.write(_fitted(_without_controls(line), sys.stderr), file=sys.stderr)
 
     def advance(so_far: Snapshot) -> None:
-        nonlocal needs_advice, needs_decided
         for line in _news(label, so_far, reported):
             show(line)
-        if needs_decided and so_far.decided is not None and not interruption.is_requested():
-            needs_advice = needs_decided = False
+        if so_far.decided is not None and is_due(_DECIDED):
+            reported.update((_DECIDED, _ADVICE))
             if (note := _decided_note(so_far)) is not None:
                 show(f"note: {label}: {note}")
-        if needs_advice and so_far.is_long and not interruption.is_requested():
-            needs_advice = False
+        if is_due(_ADVICE) and so_far.is_long:
+            reported.add(_ADVICE)
             show(f"note: {label}: {_ADVICE}")
         if bar is not None:
             line = progress_line(label, so_far, bar.ncols or terminal_width())
@@ -269,8 +275,8 @@ def _news(label: str, so_far: Snapshot, reported: set[str]) -> Iterator[str]:
     violated = so_far.violated if so_far.seconds >= _QUIET_SECONDS else ()
     for result in (*violated, *so_far.sampled):
         how = "" if result.origin is None else " in a random run, perhaps not the shortest"
-        if result.name + how not in reported:
-            reported.add(result.name + how)
+        if result.name not in reported:
+            reported.add(result.name)
             yield f"note: {label}: {finding(result)}{how}; the search continues"
 
 

@@ -207,6 +207,7 @@ def _join(physical: tuple[PhysicalLine, ...]) -> list[LogicalLine]:
         is_unfinished = may_go_on and (
             parts[-1].code[-1].text in LINE_GOES_ON_AFTER
             or (first.text in LINE_GOES_ON_BEFORE and not is_assertion)
+            or _is_record_update(part)
             or (first.text in ("else", "elif") and _lacks_else(parts))
             or (first.text in ("if", "for") and _is_proof_note(parts[0]))
         )
@@ -230,6 +231,12 @@ def _join(physical: tuple[PhysicalLine, ...]) -> list[LogicalLine]:
                 open_brackets = max(0, open_brackets - 1)
     finish()
     return lines
+
+
+def _is_record_update(line: PhysicalLine) -> bool:
+    """Return true for `with (a = 1)`. A line of a check, or a call, may begin with `with` too."""
+    texts = [token.text for token in line.code[:4]]
+    return texts[:2] == ["with", "("] and (len(texts) == 2 or texts[3:] == ["="])
 
 
 def _is_proof_note(line: PhysicalLine) -> bool:

@@ -9,7 +9,7 @@ from modelcheck.core.results.expectations import expected_failures, is_listed, s
 from modelcheck.core.results.outcome import PASSING, Outcome, PropertyResult
 from modelcheck.core.results.reasons import MayFailBeyond, NotRecovered, RecoveryUntested
 from modelcheck.report.checks.sampled import miss_notes
-from modelcheck.report.checks.words import expectation
+from modelcheck.report.checks.words import are_all_properties, expectation
 from modelcheck.report.status import INDENT
 from modelcheck.support.diagnostics import listing
 from modelcheck.support.text import first_of, visible
@@ -56,13 +56,17 @@ def sampled_check_lines(outcome: Outcome) -> list[str]:
     if listed := [name for name in names if is_listed(check, name)]:
         edit += f", write `holds` in place of `{', '.join(f'{name} holds' for name in listed)}`"
     untestable = [r.name for r in outcome.results if r.kind in ("always possible", "refines")]
+    runs = f"expect {expectation(ExpectHolds(Sampling(RECOVERY_RUNS)))}"
+    purpose = f"help: to test {listing(names)} with random runs instead"
     lines = [
-        f"help: to test {listing(names)} with random runs instead, {edit}, and add:",
+        f"{purpose}, {edit}, and add:",
         f"  check {check.name}_sampled like {check.name}",
         f"    with {', '.join(names)}",
         *([f"    without {', '.join(untestable)}"] if untestable else []),
-        f"    expect {expectation(ExpectHolds(Sampling(RECOVERY_RUNS)))}",
+        f"    {runs}",
     ]
+    if are_all_properties(check, names):
+        lines = [f"{purpose}, replace the `expect` lines of this check with `{runs}`"]
     if any(isinstance(result.reason, RecoveryUntested) for result in goals):
         lines.append("note: for those runs, give each `limit` a parameter that only limits use")
     return [INDENT + visible(line) for line in lines]

@@ -36,7 +36,13 @@ from modelcheck.core.results.spread import VariableSpread
 from modelcheck.report.checks import summary
 from modelcheck.report.checks.covering import covered_states, refusal_lines
 from modelcheck.report.checks.open_goals import RECOVERY_RUNS
-from modelcheck.report.checks.words import expectation, few, finding, only_within_limits
+from modelcheck.report.checks.words import (
+    are_all_properties,
+    expectation,
+    few,
+    finding,
+    only_within_limits,
+)
 from modelcheck.report.status import INDENT
 from modelcheck.support.limits import StopReason
 from modelcheck.support.text import listed, visible
@@ -187,7 +193,8 @@ def decided_note(so_far: Snapshot, otherwise: str) -> str | None:
     remedy = "the search continues"
     if others := [name for name in decided.only_open if name not in so_far.goals]:
         expected = [name for name in decided.listed if name in others]
-        remedy = _leave_out(others, expected, so_far.goals)
+        has_more = decided.holding or so_far.goals
+        remedy = _leave_out(others, expected, so_far.goals) if has_more else _only_smaller(others)
     return f"{holding}, and {is_open} still open; {remedy}"
 
 
@@ -216,8 +223,15 @@ def _next_step(first: CheckResult) -> str:
     is_all_else_decided = first["deadlock"].verdict is Verdict.HOLDS
     if is_all_else_decided and set(undecided) <= {*whole_graph, _ERRORS} and undecided != [_ERRORS]:
         names = [name for name in undecided if name in whole_graph]
+        if are_all_properties(first.check, names):
+            return _only_smaller(names)
         return _leave_out(names, [name for name in names if is_listed(first.check, name)])
     return f"{_EXPLAIN} says what to try"
+
+
+def _only_smaller(names: Sequence[str]) -> str:
+    """Name the remedy for a check that would have no property left without these."""
+    return f"check {listed(names)} at a smaller size"
 
 
 def _leave_out(names: Sequence[str], expected: Sequence[str], goals: Sequence[str] = ()) -> str:

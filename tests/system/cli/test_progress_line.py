@@ -6,7 +6,8 @@ import pytest
 from attrs import evolve
 
 from modelcheck.core.results.estimate import Estimate
-from modelcheck.core.results.progress import Snapshot
+from modelcheck.core.results.outcome import PropertyResult, Verdict
+from modelcheck.core.results.progress import Decided, Snapshot
 from modelcheck.frontends.commands.progress_line import progress_line
 from modelcheck.frontends.commands.terminal import progress
 
@@ -49,8 +50,11 @@ def test_the_line_fits_the_terminal(label: str, width: int) -> None:
         (evolve(SO_FAR, estimate=LATE), False, 0),
         (evolve(SO_FAR, estimate=LATE, seconds=5.0), True, 0),
         (evolve(SO_FAR, estimate=Estimate(1.1, early=False)), True, 0),
+        (evolve(SO_FAR, estimate=Estimate(2, early=False)), True, 0),
+        (evolve(SO_FAR, estimate=Estimate(1.5, early=True)), True, 0),
+        (evolve(SO_FAR, estimate=Estimate(1.5, early=True), seconds=60.0), True, 1),
     ],
-    ids=["long", "with --seconds", "just begun", "nearly over"],
+    ids=["long", "with --seconds", "just begun", "nearly over", "half", "unsure", "still unsure"],
 )
 def test_a_long_search_without_a_time_limit_says_once_what_to_try(
     so_far: Snapshot, is_unlimited: bool, notes: int, capsys: pytest.CaptureFixture[str]
@@ -59,3 +63,13 @@ def test_a_long_search_without_a_time_limit_says_once_what_to_try(
         advance(so_far)
         advance(so_far)
     assert capsys.readouterr().err.count("add `--seconds 60`") == notes
+
+
+def test_the_phases_of_a_check_repeat_no_note(capsys: pytest.CaptureFixture[str]) -> None:
+    failed = PropertyResult("Small", "invariant", Verdict.FAILS, steps=3)
+    said: set[str] = set()
+    for label in ("main", "main (liveness)"):
+        with progress(label, is_unlimited=True, said=said) as advance:
+            advance(evolve(SO_FAR, violated=(failed,), decided=Decided(("Safe",))))
+    notes = capsys.readouterr().err
+    assert notes.count("Small fails") == notes.count("Safe holds") == 1

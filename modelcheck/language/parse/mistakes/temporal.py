@@ -10,6 +10,7 @@ That of `always (p implies eventually q)` is "always implies eventually".
 from __future__ import annotations
 
 import re
+from itertools import accumulate
 from typing import Final
 
 from modelcheck.language.parse.mistakes.situation import Situation
@@ -78,7 +79,11 @@ def unsupported_form(s: Situation) -> Diagnostic | None:
     outline = _outline(words)
     if (at := _misplaced(s, words, outline)) is None:
         return None
-    helps = (text for pattern, text in _HELP.items() if re.fullmatch(pattern, outline))
+    helps = (
+        text
+        for pattern, text in _HELP.items()
+        if re.fullmatch(pattern, outline) and (pattern != _FORM or _is_whole_formula(words, at))
+    )
     return s.report(
         "unsupported-temporal",
         f"`{words[at]}` is not supported in this temporal formula",
@@ -86,6 +91,17 @@ def unsupported_form(s: Situation) -> Diagnostic | None:
         note=TEMPORAL_FORMS,
         help=next(helps, _OTHERWISE),
     )
+
+
+def _is_whole_formula(words: list[str], at: int) -> bool:
+    """Return false if an operator's parentheses are an operand, as in `p == (eventually q)`."""
+    depths = list(accumulate((word == "(") - (word == ")") for word in words))
+    start = max((n for n in range(at) if depths[n] < depths[at]), default=-1)
+    before = [word for word in words[: start + 1] if word != "("]
+    end = next((n for n in range(at, len(words)) if depths[n] < depths[at]), len(words))
+    return before[-1:] in ([], [":"], ["~>"], ["always"], ["eventually"]) and {*words[end:]} <= {
+        ")"
+    }
 
 
 def _misplaced(s: Situation, words: list[str], outline: str) -> int | None:
