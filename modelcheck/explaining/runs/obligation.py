@@ -74,7 +74,7 @@ def missed_goal_notes(
     """
     if result.endless_loop is not None and result.trace is not None:
         claim, *repair = loop_notes(result.endless_loop, result.trace)
-        return (claim, *_cause_notes(model, obligation, result), repair)
+        return (claim, *_cause_notes(model, obligation, result), *repair)
     if result.at_limit is not None:
         return at_limit_notes(model, result)
     if result.is_beyond_limits:  # other notes would blame the action that the limit stops

@@ -126,7 +126,7 @@ def test_a_blocked_trace_goes_on_into_its_loop_and_keeps_its_verdict(engine: str
     ],
 )
 def test_the_loop_is_found_without_fairness_and_for_other_goals(old: str, new: str) -> None:
-    loop = f"2 send + 1 3 receive(1) - 1 {WRONG_EPOCH} loop back to step 1"
+    loop = f"2 send + 1 3 receive(1) - 1 {WRONG_EPOCH} loop back to the state after step 1"
     assert loop in told(RETRY.replace(old, new))
 
 
@@ -217,7 +217,7 @@ def test_the_picture_of_a_block_without_an_ending_does_not_claim_that_the_run_st
 @pytest.mark.slow
 def test_the_terminal_the_page_and_json_have_the_same_loop(here: Path) -> None:
     (here / "retry.model").write_text(RETRY, "utf-8")
-    assert "loop back to step 1" in run("check", "retry.model").out
+    assert "loop back to the state after step 1" in run("check", "retry.model").out
     run("trace", "retry.model", "main", "--html", "page.html")
     assert re.search(r'"loop": ?1\b', (here / "page.html").read_text("utf-8"))
     document = json.dumps(json.loads(run("check", "retry.model", "--format", "json").out))
