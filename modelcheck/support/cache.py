@@ -4,7 +4,8 @@ A key contains everything that its entry depends on, so no entry is ever stale. 
 a digest of key and content, which detects corruption. Entries are executed as the user, and an
 attacker can compute digests too, so the folder and the entry must belong to the user and be
 writable by nobody else. `load` and `store` are for data that is never executed, in a folder that
-the user names.
+the user names. `prebuilt` also reads the entries that came with the wheel, which are as trusted as
+the code beside them.
 """
 
 from __future__ import annotations
@@ -20,6 +21,9 @@ from hashlib import sha256
 from pathlib import Path
 
 from modelcheck.support.writing import remove_inside, write_inside
+
+_PREBUILT = Path(__file__).parents[1] / "shipped" / "prebuilt"
+"""The entries that `.ci/prebuild.py` has put into the wheel. A checkout has no such folder."""
 
 _STARTED_NS = time.time_ns()
 _MOST_BYTES = 256 << 20
@@ -38,6 +42,15 @@ def cached(key: Sequence[str], make: Callable[[], bytes]) -> bytes:
         content = make()
         write_entry(key, content)
     return content
+
+
+def prebuilt(key: Sequence[str], make: Callable[[], bytes]) -> bytes:
+    """Do as `cached`, unless the wheel has the entry.
+
+    The wheel may come from any machine, so the key must name all that the content needs to run.
+    """
+    content = _read(_PREBUILT / _name(key), lambda _: True, marks_use=False)
+    return cached(key, make) if content is None else content
 
 
 def read_entry(key: Sequence[str]) -> bytes | None:
@@ -155,7 +168,9 @@ def _digest(path: Path, content: bytes) -> bytes:
     return sha256(path.name.encode() + content).digest()
 
 
-def _read(path: Path, is_trusted: Callable[[os.stat_result], bool]) -> bytes | None:
+def _read(
+    path: Path, is_trusted: Callable[[os.stat_result], bool], *, marks_use: bool = True
+) -> bytes | None:
     with suppress(OSError):
         if not path.is_file():  # a pipe would block
             return None
@@ -163,8 +178,9 @@ def _read(path: Path, is_trusted: Callable[[os.stat_result], bool]) -> bytes | N
             digest = file.read(_DIGEST_BYTES)
             content = file.read()
             if is_trusted(os.fstat(file.fileno())) and digest == _digest(path, content):
-                with suppress(OSError):
-                    os.utime(path)
+                if marks_use:  # for `_trim`
+                    with suppress(OSError):
+                        os.utime(path)
                 return content
     return None
 

@@ -26,7 +26,7 @@ from modelcheck.engines.native.jit import (
     object_code,
 )
 from modelcheck.support.address_space import address_space_limit
-from modelcheck.support.cache import cached
+from modelcheck.support.cache import cached, prebuilt
 from modelcheck.support.effort import charged_to, count_one
 from modelcheck.support.memory_watch import resident_bytes
 from modelcheck.support.orphan_guard import OrphanGuard
@@ -98,7 +98,7 @@ def _loaded(codes: Sequence[bytes], addresses: str) -> Native:
 @cache
 def kernel_code(part: str) -> bytes:
     """Return the object code of a kernel file for unoptimised models. Raises as `object_code`."""
-    return cached(cache_key("", 1, (part,)), lambda: object_code("", 1, (part,)))
+    return prebuilt(cache_key("", 1, (part,)), lambda: object_code("", 1, (part,)))
 
 
 def object_code_in_subprocess(

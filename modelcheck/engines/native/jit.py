@@ -78,7 +78,7 @@ def _bitcode(part: str) -> bytes:
 def cache_key(text: str, level: int, parts: Sequence[str]) -> list[str]:
     """Return the cache key of an object file: every input of `object_code`. Raises BadIR."""
     kernel = (_bitcode(part).hex() for part in parts)
-    return [*compiler.version(), *compiler.processor(), text, str(level), *kernel]
+    return [*compiler.version(), *compiler.processor_for(text), text, str(level), *kernel]
 
 
 def linked_text(text: str, parts: Sequence[str]) -> str:

@@ -3,8 +3,8 @@
 A file is parsed piece by piece, so every declaration with a syntax error is reported, and none
 hides the next.
 
-Building the parser from grammar.lark takes longer than a small check, so it is built on first use
-and saved in the user's cache.
+Building the parser from grammar.lark takes longer than a small check, so the wheel has it ready.
+With another version of Lark, or in a checkout, it is built on first use and saved in the cache.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ from modelcheck.language.parse.lines import Piece, SourceLayout, keyword_of, lay
 from modelcheck.language.parse.mistakes import diagnose, situation
 from modelcheck.language.parse.mistakes.starts import unknown_start
 from modelcheck.language.parse.words import DECLARATIONS, DEEPEST_TERM
-from modelcheck.support.cache import cached
+from modelcheck.support.cache import prebuilt
 from modelcheck.support.diagnostics import Collector, Diagnostic, Label
 from modelcheck.support.source import Source, Span
 
@@ -317,4 +317,4 @@ def grammar() -> Lark:
 
     # Lark's option `cache` would unpickle a file that may be half written, or another user's.
     key = [lark.__version__, grammar_text(), Path(__file__).read_text("utf-8")]
-    return Lark.load(io.BytesIO(cached(key, saved)))
+    return Lark.load(io.BytesIO(prebuilt(key, saved)))

@@ -69,10 +69,48 @@ def test_old_entries_go(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.mark.parametrize("part", [0, 1])
 def test_another_processor_has_other_keys(part: int, monkeypatch: pytest.MonkeyPatch) -> None:
-    key, processor = jit.cache_key("", 0, ()), list(compiler.processor())
+    key, processor = jit.cache_key("; a model", 0, ()), list(compiler.processor())
     processor[part] = "other"
     monkeypatch.setattr(compiler, "processor", lambda: processor)
-    assert jit.cache_key("", 0, ()) != key
+    assert jit.cache_key("; a model", 0, ()) != key
+
+
+def test_the_kernel_has_one_key_for_the_processors_that_can_run_it(monkeypatch) -> None:
+    def key(name: str, features: str) -> list[str]:
+        monkeypatch.setattr(compiler, "processor", lambda: (name, features))
+        used = compiler.processor_for("")
+        assert not used[0] and set(used[1].split(",")) <= {"", *features.split(",")}
+        return jit.cache_key("", 1, ["search"])
+
+    usual = key("znver3", "+avx2,-avx512f,+popcnt")
+    assert key("icelake-server", "+popcnt,+avx512f,+avx2") == usual
+    assert key("nehalem", "-avx2,-avx512f,+popcnt") != usual
+    assert key("generic", "") != usual
+
+
+@pytest.mark.parametrize(
+    ("name", "other"),
+    [("get_default_triple", lambda: "x86_64-pc-windows-msvc"), ("llvm_version_info", (99, 0, 0))],
+    ids=["platform", "LLVM"],
+)
+def test_the_kernel_of_another_installation_has_another_key(name, other, monkeypatch) -> None:
+    key = jit.cache_key("", 1, ["search"])
+    monkeypatch.setattr(compiler, "version", compiler.version.__wrapped__)
+    monkeypatch.setattr(compiler.llvm, name, other)
+    assert jit.cache_key("", 1, ["search"]) != key
+
+
+def test_an_entry_of_the_wheel_is_used_if_it_is_whole(tmp_path: Path, monkeypatch) -> None:
+    monkeypatch.setattr(cache, "_PREBUILT", shipped := tmp_path / "prebuilt")
+    shipped.mkdir()
+    cache.store(shipped, ["one"], b"shipped")
+    (entry,) = shipped.iterdir()
+    os.utime(entry, (0, 0))
+    assert cache.prebuilt(["one"], lambda: b"own") == b"shipped"
+    assert entry.stat().st_mtime == 0  # an installation is not written to
+    assert cache.prebuilt(["two"], lambda: b"own") == b"own"
+    entry.write_bytes(entry.read_bytes()[:-1])
+    assert cache.prebuilt(["one"], lambda: b"own") == b"own"
 
 
 def test_another_parser_makes_its_own_trees(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:

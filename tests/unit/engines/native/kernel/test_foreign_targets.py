@@ -66,7 +66,7 @@ def test_the_code_needs_only_known_symbols_of_the_system(
     llvm.initialize_all_asmprinters()
     target = llvm.Target.from_triple(triple)
 
-    def machine(level: int) -> llvm.TargetMachine:
+    def machine(level: int, *_: str) -> llvm.TargetMachine:
         return target.create_target_machine(cpu=processor, opt=level, jit=True)
 
     with patch("modelcheck.engines.native.compiler.target_machine", machine):
