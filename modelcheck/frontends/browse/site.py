@@ -1,6 +1,6 @@
 """The routes of `modelcheck browse`. A URL holds the whole state, so every view can be linked.
 
-.                 the index: the records, or else the checks of all files
+.                 the index: the records, or else the checks of the user's files, or of all
 matrix?file=      its matrix
 run?file=&check=  a search, and its counterexample; further keys:
     set, faults   as -D and --faults
@@ -66,7 +66,7 @@ from modelcheck.frontends.browse.hints import hints
 from modelcheck.frontends.browse.outline import outline, proof_entry
 from modelcheck.frontends.browse.page import Document, page
 from modelcheck.frontends.browse.proof_pages import PROOF
-from modelcheck.frontends.browse.served_files import ServedFiles, Version, name_of
+from modelcheck.frontends.browse.served_files import ServedFiles, Version
 from modelcheck.frontends.browse.static_report import entry, index_document
 from modelcheck.frontends.browse.stepping import ManualStepper
 from modelcheck.frontends.browse.verdicts import Examine, Prove, Search, Verdicts
@@ -98,6 +98,7 @@ class Website:
     run_check  runs a check as `modelcheck check` does, up to its leading run; by default `search`
     start_item  restarts the time limit of the work between searches
     named    those of the `paths` that the user has named, all of whose checks are run
+    folder   the directory that they are the models of, if any; it is watched for new ones
     prove    None if proofs are not shown
     examine  finds the warnings about a file, once all its checks have run
     should_stop  true if the current search is being interrupted
@@ -112,17 +113,17 @@ class Website:
         start_item: Callable[[], None] = do_nothing,
         *,
         named: Sequence[Path] = (),
+        folder: Path | None = None,
         prove: Prove | None = None,
         examine: Examine = lambda file, _: file.warnings,
         should_stop: Callable[[], bool] = never,
     ) -> None:
-        self._files = ServedFiles(paths)
+        self._files = ServedFiles(paths, named, folder)
         self._gallery = Gallery(records, self._files, should_stop, start_item)
         self._search = search
         self._run_check = run_check or search
         self._start_item = start_item
-        names = list(map(name_of, named))
-        self._verdicts = Verdicts(self._files, names, self._run_check, prove, examine, should_stop)
+        self._verdicts = Verdicts(self._files, self._run_check, prove, examine, should_stop)
 
     def answer(self, route: str, query: str) -> str | None:
         """Return the response body for a route and query string; None if there is no such page."""
@@ -130,6 +131,8 @@ class Website:
         parameters = {key: values[-1] for key, values in every.items()}
         name = parameters.get("file", "")
         record = parameters.get("record", "")
+        if not name:  # the index, or one of its requests
+            self._files.look_into_folder()
         if route == "":
             self._gallery.retry()
             return page({"live": self._watching({}), **self._index()})
@@ -226,7 +229,7 @@ class Website:
     def _index(self) -> Document:
         if self._gallery.roots:
             return self._gallery.index()
-        outlines = {name: outline(name, path) for name, path in self._files.paths.items()}
+        outlines = {name: outline(name, path) for name, path in self._files.listed().items()}
         entries = (self._with_results(name, listed) for name, (_, listed) in outlines.items())
         pending = self._next_pending()
         return index_document("Models", chain(*entries)) | {

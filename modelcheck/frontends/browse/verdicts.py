@@ -73,8 +73,8 @@ class _FileResults:
 class Verdicts:
     """Runs checks, and remembers their results until their file is saved.
 
-    named        the files that the user has named. All their checks are run, as are those of any
-                 file that is saved; of the other files, only the checks that the user opens
+    files        all checks are run of those that the user has named or saved; of the others, only
+                 the checks that the user opens
     run_check    runs a check as `modelcheck check` does
     prove        None if proofs are not run
     should_stop  true if the current search is being interrupted
@@ -83,14 +83,12 @@ class Verdicts:
     def __init__(
         self,
         files: ServedFiles,
-        named: Collection[str],
         run_check: Search,
         prove: Prove | None,
         examine: Examine,
         should_stop: Callable[[], bool],
     ) -> None:
         self._files = files
-        self._named = named
         self._run_check = run_check
         self._prove = prove
         self._examine = examine
@@ -102,7 +100,7 @@ class Verdicts:
     @property
     def followed(self) -> list[str]:
         """The names of the files all of whose checks are run."""
-        return list(dict.fromkeys([*self._named, *sorted(self._files.saved)]))
+        return list(dict.fromkeys([*self._files.named, *sorted(self._files.saved)]))
 
     def outcome(self, version: Version, check: Check, search: Search) -> Outcome:
         """Search a check of a file, unless that has been done."""
@@ -171,6 +169,9 @@ class Verdicts:
         stamp = self._files.stamp(name)
         try:
             version = self._files.current(name)
+            if version.file.protocol is None:  # a library, which `check FOLDER` skips too
+                self._begin(name, version.stamp, []).is_examined = True
+                return
             results = self._of_version(name, version)
         except SpecError as error:
             self._begin(name, stamp, []).error = with_place(error)

@@ -79,11 +79,13 @@ class Browsing:
         with self.out.guarded("browse"):
             records = list[Path]()
             own = list[Path]()
+            folder = None
             keys = dict[str, str | None]()
             if file is not None and names_records(file):
                 records = list(record_paths(Path(file)))
             elif file is not None:
                 own = shipped.files(file)
+                folder = found if (found := shipped.find(file)).is_dir() else None
             if start is not None:
                 if len(own) != 1:
                     raise SpecError([Diagnostic("bad-option", "`--from` needs a single model")])
@@ -96,7 +98,7 @@ class Browsing:
             elif len(own) == 1:
                 check = check or self._first_failed_check(own[0])
                 keys = {"file": shipped.called(own[0].as_posix()), "check": check, "property": name}
-            site = self.website(own, [Path(file)] if file and records else [])
+            site = self.website(own, [Path(file)] if file and records else [], folder)
             server = _listening(port)
             address = server.address
             if keys:
@@ -109,7 +111,9 @@ class Browsing:
                 Thread(target=webbrowser.open, args=(address,), daemon=True).start()
             server.serve(partial(self._answer, site, server), interruption.acknowledge)
 
-    def website(self, own: Sequence[Path], records: Sequence[Path] = ()) -> Website:
+    def website(
+        self, own: Sequence[Path], records: Sequence[Path] = (), folder: Path | None = None
+    ) -> Website:
         """Return the pages of the user's models and records, and of the shipped protocols."""
         return Website(
             [*own, *shipped.protocols()],
@@ -118,6 +122,7 @@ class Browsing:
             self._run_check,
             self._start_item,
             named=own,
+            folder=folder,
             prove=self._prove,
             examine=self._examine,
             should_stop=interruption.is_requested,

@@ -91,8 +91,7 @@ def test_every_page_has_the_statuses_of_check(tab, tmp_path):
         tab.goto(address.partition("run?")[0])
         tab.wait_for_selector("#progress:empty", state="attached")
         assert in_index(tab, "counter.model") == expected | {"matrix": "matrix"}
-        # What a shipped check expects is no result.
-        assert set(in_index(tab, "fencing/fenced_leader").values()) == {"not run"}
+        assert set(tab.locator("h2").all_text_contents()) == {"counter.model"}
         assert tab.locator(".badge.good").count() == 1
 
         tab.click("h3 a:text-is('good')")
