@@ -1,7 +1,8 @@
 """The records that `modelcheck browse` serves, as they are on disk at each request.
 
 Loading the models of a large gallery takes many seconds. So the index lists the records at once,
-and its page then has them compared with their models, one model at a time.
+and its page then has them compared with their models, one model at a time. A record is
+not compared if its summary is known, which means that it has fitted a model with the same text.
 """
 
 from __future__ import annotations
@@ -13,12 +14,14 @@ from hashlib import sha256
 from pathlib import Path
 from urllib.parse import urlencode
 
+from modelcheck.core.model.model import Check
 from modelcheck.core.results.recorded import Recorded
 from modelcheck.explaining.diagnose.message import message_of
 from modelcheck.explaining.diagnose.replay import Departure, open_run
 from modelcheck.frontends.browse.page import Document
 from modelcheck.frontends.browse.served_files import ServedFiles
 from modelcheck.frontends.browse.static_report import entry, index_document
+from modelcheck.frontends.running import summaries
 from modelcheck.frontends.running.records import (
     BrokenModel,
     file_of,
@@ -30,7 +33,7 @@ from modelcheck.frontends.running.records import (
 from modelcheck.language.loading import import_paths
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.lazy_attrs import frozen
-from modelcheck.support.stopping import OutOfTime
+from modelcheck.support.stopping import OutOfTime, is_time_up
 from modelcheck.support.text import prose
 
 
@@ -80,6 +83,7 @@ class Gallery:
         self._should_stop = should_stop
         self._start_item = start_item
         self._compared: dict[str, _Comparison] = {}  # by the stamp of the record
+        self._looked_up: set[str] = set()  # the stamps whose summaries have been looked for
 
     def paths(self) -> dict[str, Path]:
         """Return the paths of the records, by their names in an address."""
@@ -96,8 +100,7 @@ class Gallery:
 
     def advance(self) -> None:
         """Compare the records of the next model with it."""
-        records = _records(self.paths().values())
-        waiting = [record for record in records if record.stamp not in self._compared]
+        waiting = self._waiting(_records(self.paths().values()))
         for record in (record for record in waiting if record.model == waiting[0].model):
             # Or else a comparison that always crashes would be repeated forever.
             comparison = _Comparison("error", ("see the terminal of `modelcheck browse`",))
@@ -119,12 +122,22 @@ class Gallery:
         """Build the page data of the index; `pending` says what `advance` has still to do."""
         records = _records(self.paths().values())
         readable = (record.recorded for record in records if isinstance(record.recorded, Recorded))
-        left = sum(record.stamp not in self._compared for record in records)
+        left = len(self._waiting(records))
         return index_document("Recorded traces", map(self._entry, records)) | {
             "is_gallery": True,
             "files": {recorded.file: prose(recorded.about) for recorded in readable},
             "pending": f"Comparing the records with their models: {left} left" if left else "",
         }
+
+    def _waiting(self, records: Sequence[_Record]) -> list[_Record]:
+        """Return the records that must still be compared, after taking the known summaries."""
+        for record in records:
+            if record.stamp not in self._looked_up:
+                self._looked_up.add(record.stamp)
+                key = _key_of(record)
+                if key is not None and (headlines := summaries.known(key)) is not None:
+                    self._compared[record.stamp] = _Comparison(headlines=tuple(headlines))
+        return [record for record in records if record.stamp not in self._compared]
 
     def _compare(self, record: _Record) -> _Comparison:
         recorded = record.recorded
@@ -138,12 +151,13 @@ class Gallery:
             return _Comparison("error", (with_place(error),))
         except Departure as departure:
             return _Comparison("outdated", (str(departure),))
-        headlines = []
-        for run in recorded.runs:
-            opened = open_run(check, run)
-            if isinstance(opened.result, Departure):
-                return _Comparison("outdated", (str(opened.result),))
-            headlines.append(message_of(opened.check.model, opened.result) or "")
+        try:
+            headlines = headlines_of(recorded, check)
+        except Departure as departure:
+            return _Comparison("outdated", (str(departure),))
+        # A headline is left out once the time is up.
+        if not is_time_up() and (key := _key_of(record)) is not None:
+            summaries.remember(key, headlines)
         return _Comparison(headlines=tuple(headlines))
 
     def _entry(self, record: _Record) -> Document:
@@ -166,6 +180,29 @@ class Gallery:
             about=recorded.story,
             links=links,
         ) | {"headlines": comparison.headlines}
+
+
+def headlines_of(recorded: Recorded, check: Check) -> list[str]:
+    """Follow each run of a record in a check, and return its message or "". Raises Departure."""
+    headlines = []
+    for run in recorded.runs:
+        opened = open_run(check, run)
+        if isinstance(opened.result, Departure):
+            raise opened.result
+        headlines.append(message_of(opened.check.model, opened.result) or "")
+    return headlines
+
+
+def _key_of(record: _Record) -> str | None:
+    """Return the key of a record's summary; None if it has no model, or a file has been saved."""
+    if record.model is None:
+        return None
+    with suppress(OSError):
+        key = summaries.key_of(record.model, record.path.read_bytes())
+        # Or else the key would be that of other files than those which are compared.
+        if _records([record.path])[0].stamp == record.stamp:
+            return key
+    return None
 
 
 def _records(paths: Iterable[Path]) -> list[_Record]:

@@ -21,7 +21,6 @@ from attrs import Factory, evolve
 from modelcheck.core.results.disagreement import EnginesDisagree
 from modelcheck.core.results.progress import Progress
 from modelcheck.core.results.result import Result, Status
-from modelcheck.frontends.commands.bug_report import save_check
 from modelcheck.frontends.commands.events import (
     Counted,
     Details,
@@ -331,8 +330,11 @@ class Console:
             if "KeyboardInterrupt" in repr(error):  # ctypes wraps one that meets a native call
                 raise KeyboardInterrupt from None
             self.emit(ExitCode(report_unexpected(stage, error)))
-            if isinstance(error, EnginesDisagree) and (kept := save_check(error.check, str(error))):
-                complain(f"  saved in {kept.name}")
+            if isinstance(error, EnginesDisagree):
+                from modelcheck.frontends.commands.bug_report import save_check  # slow to load
+
+                if kept := save_check(error.check, str(error)):
+                    complain(f"  saved in {kept.name}")
 
     @contextmanager
     def guard_optional(self, stage: str) -> Iterator[None]:

@@ -103,7 +103,8 @@ def file_of(recorded: Recorded, path: Path, load: Callable[[str], File]) -> File
 
 def model_of(recorded: Recorded, path: Path) -> Path | None:
     """Return the model file that `file_of` would load, without reading it; None if it is gone."""
-    found = shipped.look_up(_model_path(recorded.file, path))
+    look_up = shipped.on_disk if recorded.is_local else shipped.look_up
+    found = look_up(_model_path(recorded.file, path))
     return found if found is not None and shipped.leads_to_model(found) else None
 
 

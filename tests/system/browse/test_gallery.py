@@ -14,6 +14,7 @@ from modelcheck.frontends.browse.site import Website
 from modelcheck.frontends.browse.static_report import entry, index_document
 from modelcheck.support.stopping import OutOfTime
 from tests.command import run
+from tests.uncached import cached
 
 from .serving import edit, serving
 from .stock import STOCK, data_of
@@ -54,6 +55,52 @@ def test_a_record_that_a_time_limit_has_stopped_is_compared_again(stock, monkeyp
         assert statuses() == ["undecided"]
     assert data_of(site.answer("", ""))["pending"]
     assert statuses() == ["recorded"]
+
+
+@pytest.fixture
+def remembering(tmp_path_factory, monkeypatch):
+    """The user's cache is on, and empty."""
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path_factory.mktemp("cache")))
+    with cached():
+        yield
+
+
+def compared() -> dict:
+    """The entry of the only record, after a new server has had to compare it."""
+    site = website()
+    assert data_of(site.answer("", ""))["pending"]
+    (only,) = json.loads(site.answer("results", ""))["entries"]
+    return only
+
+
+def test_a_record_is_compared_again_only_after_a_change(stock, remembering):
+    first = compared()
+    index = data_of(website().answer("", ""))
+    assert (index["pending"], index["entries"]) == ("", [first]) and "3 of 2" in first["summary"]
+
+    edit(stock, "of 2 items", "of two items")
+    assert "3 of two" in compared()["summary"]
+    edit(Path(RECORD), '"unguarded"', '"correct"')
+    assert [compared()["status"], compared()["status"]] == ["outdated"] * 2
+
+
+def test_a_comparison_during_a_save_is_not_remembered(stock, remembering, monkeypatch):
+    def with_a_save(*arguments, real=gallery.headlines_of):
+        edit(stock, "  limit shop.sold < 3\n", "  when shop.sold < 2\n")
+        return real(*arguments)
+
+    with monkeypatch.context() as patched:
+        patched.setattr(gallery, "headlines_of", with_a_save)
+        compared()
+    assert compared()["status"] == "outdated"
+
+
+def test_a_headline_that_the_time_limit_has_cut_is_not_remembered(stock, remembering, monkeypatch):
+    with monkeypatch.context() as patched:
+        patched.setattr(gallery, "message_of", lambda *_: None)
+        patched.setattr(gallery, "is_time_up", lambda: True)
+        assert compared()["summary"] == ""
+    assert "3 of 2" in compared()["summary"]
 
 
 @pytest.mark.nightly

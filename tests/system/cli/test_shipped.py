@@ -9,6 +9,7 @@ import pytest
 from modelcheck.language.loading import loader, shipped
 from modelcheck.support.diagnostics import Diagnostic, SpecError
 from tests.command import run
+from tests.uncached import cached
 
 
 @pytest.fixture
@@ -179,6 +180,20 @@ def test_a_file_that_is_named_in_several_ways_is_loaded_once(work: Path) -> None
     (work / "a.model").write_text("type T = 0..1\n", "utf-8")
     (work / "link.model").symlink_to("a.model")
     assert run("list", "a.model", "../work/a.model", "link.model").out == "a.model  (library)\n"
+
+
+def test_the_list_of_shipped_files_follows_an_edit_of_an_import(work: Path, monkeypatch) -> None:
+    monkeypatch.setenv("XDG_CACHE_HOME", str(work / "cache"))
+    (protocol,), (library,) = shipped.protocols(), shipped.library()
+    library.write_text("type T = 0..1\n", "utf-8")
+    protocol.write_text(f'protocol P\nimport "{library.name}"\nstate\n  s\n    x: T = 0\n', "utf-8")
+    with cached():
+        first = run("list")
+        with monkeypatch.context() as patched:
+            patched.delattr(loader, "load_file")
+            assert first.code == 0 and run("list") == first
+        library.write_text("type Other = 0..1\n", "utf-8")
+        assert run("list").code == 2
 
 
 def test_the_list_of_shipped_files_has_none_of_the_users(work: Path) -> None:

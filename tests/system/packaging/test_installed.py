@@ -232,6 +232,62 @@ def test_a_shipped_protocol_is_checked_in_an_empty_directory(
     assert not list(tmp_path.iterdir())
 
 
+def without(environment: Environment, patch: str, *arguments: str, cwd: Path) -> str:
+    """Run a command with an empty cache, after `patch` has removed what it must not need."""
+    code = f"{patch}\nfrom modelcheck.frontends.cli import entry_point\nentry_point()"
+    words = [str(environment.python), "-c", code, *arguments]
+    return succeed(words, cwd=cwd, XDG_CACHE_HOME=str(cwd / "cache"))
+
+
+def test_a_first_run_builds_neither_parser_nor_kernel(from_wheel: Environment, tmp_path: Path):
+    patch = dedent(
+        """\
+        from modelcheck.engines.native import compiler
+        from modelcheck.language.parse import parser
+
+        def of_a_model(text, *rest, compiled=compiler.compiled):
+            assert text
+            return compiled(text, *rest)
+
+        compiler.compiled = of_a_model
+        del parser.build_parser
+        """
+    )
+    (tmp_path / "mine.model").write_text(MINE, "utf-8")
+    arguments = "check", "mine.model", "--engine", "native"
+    assert "holds" in without(from_wheel, patch, *arguments, cwd=tmp_path)
+
+
+def test_the_list_of_shipped_files_loads_none(from_wheel: Environment, tmp_path: Path) -> None:
+    patch = "import sys\nsys.modules['modelcheck.language.loading.loader'] = None"
+    out = without(from_wheel, patch, "list", cwd=tmp_path)
+    assert "fencing/fenced_leader  FencedLeader\n  fenced  " in out
+
+
+@pytest.mark.nightly
+def test_an_editable_installation_reads_nothing_that_was_built(
+    from_editable: Environment, tmp_path: Path
+) -> None:
+    code = dedent(
+        """\
+        from modelcheck.frontends.running import summaries
+        from modelcheck.support import cache
+        assert not summaries._shipped() and not cache._PREBUILT.exists()
+        """
+    )
+    succeed([str(from_editable.python), "-c", code], cwd=tmp_path)
+
+
+@pytest.mark.nightly
+def test_the_wheel_is_built_even_if_the_kernel_cannot_be(checkout: Path, tmp_path: Path) -> None:
+    (tmp_path / "llvmlite.py").write_text("raise OSError('no LLVM here')", "utf-8")
+    build = [sys.executable, "-m", "build", "--no-isolation", "--wheel", "--outdir", str(tmp_path)]
+    code, out, err = execute(build, cwd=checkout, PYTHONPATH=str(tmp_path))
+    assert code == 0 and "lacks the kernel" in err and "no LLVM here" in err, out + err
+    (path,) = tmp_path.glob("*.whl")
+    assert sum("/prebuilt/" in name for name in zipfile.ZipFile(path).namelist()) == 1  # the parser
+
+
 @pytest.mark.nightly
 def test_the_skill_needs_no_checkout(from_wheel: Environment, tmp_path: Path) -> None:
     code, out, err = from_wheel.modelcheck("explain", "skill", cwd=tmp_path)
