@@ -34,6 +34,7 @@ from modelcheck.frontends.commands.terminal import (
     give_up_output,
     report_unexpected,
 )
+from modelcheck.support.lazy_imports import lazy_imports
 from modelcheck.support.version import installed_version
 
 
@@ -87,9 +88,13 @@ def _version(context: click.Context, _: click.Parameter, wanted: bool) -> None:
     "--version", is_flag=True, is_eager=True, expose_value=False, callback=_version,
     help="Show the version and exit.",
 )  # fmt: skip
-def program() -> None:
+@click.pass_context
+def program(context: click.Context) -> None:
     """Check protocols and show shortest counterexamples.
 
     `modelcheck FILE` is short for `modelcheck check FILE`. Run `modelcheck COMMAND --help` for the
     options of a command.
     """
+    # These two run the user's Python code, which must import as it does anywhere else.
+    if context.invoked_subcommand not in ("drive", "conform"):
+        context.with_resource(lazy_imports())

@@ -14,6 +14,8 @@ from collections.abc import Callable
 from concurrent.futures import Future, ProcessPoolExecutor
 from typing import Any
 
+from modelcheck.support.lazy_imports import finish_imports
+
 _POLL_SECONDS = 0.05
 
 _shared: Any = None
@@ -36,6 +38,7 @@ class WorkerPool[S]:
     """
 
     def __init__(self, shared: S, count: int, prepare: Callable[[S], None]) -> None:
+        finish_imports()
         fork = multiprocessing.get_context("fork")
         self._is_closed = fork.RawValue("b", 0)
         self._executor = ProcessPoolExecutor(

@@ -17,6 +17,7 @@ from modelcheck.frontends.commands.parallel.task import Task
 from modelcheck.frontends.commands.parallel.transfer import decode
 from modelcheck.frontends.commands.parallel.turns import Turns
 from modelcheck.support.forking import can_fork
+from modelcheck.support.lazy_imports import finish_imports
 
 if TYPE_CHECKING:
     from modelcheck.frontends.commands.parallel.pool import TaskPool
@@ -152,6 +153,7 @@ def _pool_for[T](
         import_module("modelcheck.report.checks.json_output")
     if options.search.cache is None:  # cached verdicts need no compiler
         import_module("modelcheck.engines.search.native")
+    finish_imports()
     return TaskPool(tasks, out, turns, size, memory)
 
 
