@@ -66,7 +66,6 @@ class Prebuild(BuildHookInterface):
             "XDG_CACHE_HOME": self._cache.name,
             "MODELCHECK_CACHE": "",
             "PYTHONSAFEPATH": "",  # the program imports the package from the working directory
-            "PYTHONHASHSEED": "0",  # Lark's tables follow the order of sets
         }
         done = subprocess.run(
             [sys.executable, "-B", "-c", program],
