@@ -34,6 +34,7 @@ from modelcheck.frontends.commands.terminal import (
     give_up_output,
     report_unexpected,
 )
+from modelcheck.support.garbage import OBJECTS_BETWEEN_COLLECTIONS
 from modelcheck.support.lazy_imports import lazy_imports
 from modelcheck.support.version import installed_version
 
@@ -41,8 +42,7 @@ from modelcheck.support.version import installed_version
 def entry_point(arguments: list[str] | None = None) -> None:
     """Run the command line and raise SystemExit."""
     ensure_streams()
-    # Syntax trees and expressions have no cycles, and the imports alone make 200,000 objects.
-    gc.set_threshold(500_000, 2, 100)
+    gc.set_threshold(OBJECTS_BETWEEN_COLLECTIONS, 2, 100)
     atexit.register(gc.freeze)  # skips the useless garbage collection at exit
     sys.exit(_run(arguments))
 

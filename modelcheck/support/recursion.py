@@ -6,6 +6,8 @@ recursion in the user's code takes longer, and far more memory, to raise Recursi
 All threads share one limit, and lowering it under a thread that is deep in a recursion can abort
 the process. So the limit is high exactly while some thread needs it. A thread of ours that works on
 expressions beside the main one must therefore open a `deep_recursion` block of its own.
+
+The garbage collector's threshold is shared in the same way, and is high at the same times.
 """
 
 from __future__ import annotations
@@ -14,6 +16,8 @@ import sys
 import threading
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
+
+from modelcheck.support.garbage import collect_as_before, collect_rarely
 
 DEEPEST_RECURSION = 20_000
 
@@ -64,10 +68,13 @@ def _set_need(*, need: bool | None) -> None:
             _needs_depth[threading.get_ident()] = need
         current = sys.getrecursionlimit()
         if any(_needs_depth.values()):
+            collect_rarely()
             if current < DEEPEST_RECURSION:
                 _users_limit = current
                 sys.setrecursionlimit(DEEPEST_RECURSION)
-        elif _users_limit is not None:
+            return
+        collect_as_before()
+        if _users_limit is not None:
             if current == DEEPEST_RECURSION:  # otherwise the user has set another one meanwhile
                 sys.setrecursionlimit(_users_limit)
             _users_limit = None

@@ -11,7 +11,7 @@ import sys
 import threading
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
-from functools import cache
+from functools import cache, partial
 from pathlib import Path
 
 import pytest
@@ -188,6 +188,18 @@ def test_an_endless_recursion_of_the_user_is_an_ordinary_error_after_a_load() ->
     assert sys.getrecursionlimit() == USERS_LIMIT
     with pytest.raises(RecursionError):
         _ = Proxy().size
+
+
+@pytest.mark.parametrize(("users", "ours"), [(700, 500_000), (0, 0), (900_000, 900_000)])
+def test_garbage_is_collected_rarely_only_in_our_own_code(users: int, ours: int, request) -> None:
+    request.addfinalizer(partial(gc.set_threshold, *gc.get_threshold()))
+    gc.set_threshold(users)
+    with deep_recursion():
+        assert gc.get_threshold()[0] == ours
+        with users_recursion_limit():
+            assert gc.get_threshold()[0] == users
+        assert gc.get_threshold()[0] == ours
+    assert gc.get_threshold()[0] == users
 
 
 def test_the_model_needs_more_than_the_users_limit(monkeypatch: pytest.MonkeyPatch) -> None:
