@@ -42,7 +42,7 @@ from modelcheck.report.checks.finding_picture import picture_of_finding
 from modelcheck.report.checks.replay import record_notes
 from modelcheck.report.checks.result_notes import result_notes
 from modelcheck.report.checks.search_notes import search_notes
-from modelcheck.report.checks.summary import result_text
+from modelcheck.report.checks.summary import result_text, with_budgets
 from modelcheck.report.reports import Report
 from modelcheck.report.trace.picture.data import Picture
 from modelcheck.report.trace.picture.svg import svg
@@ -129,23 +129,24 @@ def found_document(
     if run.cause is not None:
         document["title"] += " with no fault"
     given = 0 if outcome.began is None else outcome.began.steps
-    return document | {"warnings": search_notes(outcome, run), "given": given}
+    settings = str(with_budgets(run.outcome))
+    return document | {"warnings": search_notes(outcome, run), "given": given, "settings": settings}
+
+
+def neighbour_document(file: File, run: FoundRun, title: str) -> Document:
+    """Build the page data of the run of a neighbour, which leaves its check undecided."""
+    document = finding_document(file, run.outcome.check, run.result, next_steps=True)
+    settings = str(with_budgets(run.outcome))
+    return document | {"title": title, "status": "undecided", "settings": settings}
 
 
 def verdict_text(outcome: Outcome, run: Document | None = None) -> str:
     """Return the result of a check with its notes, apart from what the page of this run says."""
-    shown = [] if run is None else [*run["warnings"], *run["finding"]["notes"]]
+    shown = [] if run is None else [*run.get("warnings", ()), *run["finding"]["notes"]]
     notes = [note for note in result_notes(outcome) if note.removeprefix("note: ") not in shown]
-    repeats_title = run is not None and bool(outcome)
-    return "\n".join(notes if repeats_title else [result_text(outcome), *notes])
-
-
-def headline(outcome: Outcome) -> str:
-    """Return the title of a check's page that shows no run of it."""
-    # The verdict is about all runs. It must not contradict the status, as that of scenarios would.
-    is_plain = outcome and outcome.verdict in ("holds", "sampled")
-    word = outcome.verdict if is_plain else outcome_word(outcome)
-    return f"{outcome.check.name}: {word}"
+    result = result_text(outcome)
+    repeats_title = run is not None and (bool(outcome) or result == run["title"])
+    return "\n".join(notes if repeats_title else [result, *notes])
 
 
 def diagnostic_documents(diagnostics: Iterable[Diagnostic]) -> list[Document]:
@@ -231,6 +232,8 @@ def run_document(
         "deciding": picture.deciding and asdict(picture.deciding),
         "removed": [_removed(rule) for rule in sorted(check.removed, key=lambda r: r.span.start)],
         "loop": picture.loop,
+        # Beyond a limit, the steps of a loop repeat with higher numbers, and its states do not.
+        "returns": picture.loop is not None and shown.states[picture.loop] == shown.states[-1],
         "diagram": diagram_document(picture),
         "shown": shown_document(explained, picture),
         "remarks": picture.remarks(),

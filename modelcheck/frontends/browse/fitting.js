@@ -66,6 +66,7 @@ const isFitted = () => paneSize() === fittedSize;
 function fitRows() {
   const pane = one("#trace");
   const scrolled = pane.scrollTop;
+  fitNotes();
   restoreRows();
   pane.style.overflowY = "hidden"; // rows that fit have no scroll bar beside them
   if (excessHeight() > 0 && !pane.matches(".printing")) shortenRows();

@@ -63,7 +63,10 @@ async function load({ isRefresh = false } = {}) {
     const page = new DOMParser().parseFromString(text, "text/html");
     const menu = document.activeElement.closest("header select");
     if (isRefresh) keepingView(() => show(page, { isRefresh }));
-    else show(page);
+    else {
+      show(page);
+      if (!location.hash) scrollTo(0, 0);
+    }
     if (menu) document.getElementById(menu.id)?.focus();
   }
   if (!text || data.kind !== "run") typedAhead.length = 0;
@@ -71,13 +74,13 @@ async function load({ isRefresh = false } = {}) {
 }
 
 /** Go to this address with some keys changed. A list repeats its key, so [] removes it. */
-function visit(changes) {
+function visit(changes, route = location.pathname) {
   const keys = new URLSearchParams(asked);
   for (const [key, values] of Object.entries(changes)) {
     keys.delete(key);
     for (const value of [values].flat()) keys.append(key, value);
   }
-  history.pushState(null, "", `run?${keys}`);
+  history.pushState(null, "", `${route}?${keys}`);
   load();
 }
 
@@ -87,6 +90,7 @@ onpopstate = () => {
 };
 
 const byHand = (until, more = []) => ({
+  ...live.settings,
   check: data.check,
   then: [...data.steps.slice(1, until + 1).map((step) => step.name), ...more].join("|"),
   start: live.start.map((choice) => choice.chosen).join("."),
@@ -104,9 +108,16 @@ function undo() {
 const SEARCH = { record: [], then: [], start: [], beyond: [], property: [] };
 
 /** Run a check as the file has it. The settings that were made for another check do not apply to it. */
-const openCheck = (check) => visit({ ...SEARCH, set: [], faults: [], show: [], file: live.file, check });
+const openCheck = (check) => visit({ ...SEARCH, set: [], faults: [], show: [], seconds: [], file: live.file, check }, "run");
 
 const checkLabel = ({ name, status }) => (status === "not run" ? name : `${name}: ${status}`);
+
+/** The name of the default proof, or of that of a pipeline. These can take long, and so run only on request. */
+function proofOnRequest() {
+  if (!data.check || data.is_proof || live.has_blocks) return undefined;
+  // A pipeline has a proof for some of its checks. The default proof chooses its check itself.
+  return live.provable?.length ? live.provable.find((name) => name === data.check) : "default";
+}
 
 /** The menus of the checks and of the traces, and the results of the file's checks. */
 function fileBar() {
@@ -118,14 +129,11 @@ function fileBar() {
   // The menu has the result of a check as the file has it, which is not that of a page with other settings.
   const shown = live.has_settings ? null : data.check ?? asked.get("check");
   const others = live.traces?.some(([name]) => name !== data.property);
-  // The default proof, or that of a pipeline, can take long, and so runs only on request.
-  // A pipeline has a proof for some of its checks. The default proof chooses its check itself.
-  const proof = live.provable?.length ? live.provable.find((name) => name === data.check) : "default";
-  const isUnproved = data.kind === "run" && !data.is_proof && !live.has_blocks && proof;
+  const proof = proofOnRequest();
   return checks && h("div", { id: "bar" },
     menu("Check", checks, shown, openCheck),
     others && menu("Traces", live.traces, live.trace ?? data.property, (property) => visit({ property })),
-    isUnproved && h("button", { id: "prove", onclick: () => openCheck(`proof ${proof}`) }, "Prove"),
+    proof && h("button", { id: "prove", onclick: () => openCheck(`proof ${proof}`) }, "Prove"),
     h("span", { id: "results", role: "status" }, results()));
 }
 
@@ -139,14 +147,6 @@ const NAMED = { // the words for a status, and for one that the last save has br
 const resultChip = ({ name, status, summary, is_new, is_repaired }) =>
   h(`button.chip.${is_repaired ? "fault" : TONES[status]}`, { title: summary, onclick: () => openCheck(name) },
     h("b", name), is_repaired ? " holds, but expects a failure" : ` ${NAMED[status][is_new ? 1 : 0]}`);
-
-/** On the page of a check that passes, which may be the first that the user sees: the proofs that have not passed. */
-function unprovedNotice() {
-  if (!live?.checks || data.is_proof || !["passed", "sampled", "expected failure"].includes(data.status)) return [];
-  const proofs = live.checks.filter(({ name, status }) => name.startsWith("proof ") && (status in NAMED || status === "waiting"));
-  const state = (proof) => (proof.status === "waiting" ? `${proof.name} is still to run` : resultChip(proof));
-  return proofs.length && h("p.lead", "This check passes, but ", proofs.map((proof, i) => [i > 0 && ", ", state(proof)]));
-}
 
 /** How the file's checks have come out. Those that need attention are named, and lead to their pages. */
 function results() {
@@ -162,16 +162,34 @@ function results() {
   ];
 }
 
+function toggleSettings() {
+  if (!opened.delete("settings")) opened.add("settings");
+  arrangeSettings();
+}
+
+function editSettings() {
+  if (!opened.has("settings")) toggleSettings();
+  one("form input").focus();
+}
+
+const settingsButton = () => h("button", { id: "settings", onclick: toggleSettings }, "Settings");
+
+function arrangeSettings() {
+  if (!one("#settings")) return;
+  one("form").hidden = !opened.has("settings");
+  one("#settings").ariaPressed = `${opened.has("settings")}`;
+}
+
 function controls() {
   const hints = live.hints ?? {};
-  const field = (label, name, value = asked.get(name) ?? "") =>
+  const field = (label, name, value = live.settings?.[name] ?? asked.get(name) ?? "") =>
     h("label", label, h("input", { name, placeholder: hints[name] ? `e.g. ${hints[name]}` : "", value, spellcheck: false }));
   const menu = (label, name, values, chosen) =>
     h("label", label, h("select", { name }, values.map((value, i) => h("option", { selected: i === chosen }, value))));
   const submit = (more) => {
     const entered = new FormData(one("form"));
     const keys = ["set", "faults", "show"].map((key) => [key, entered.getAll(key).filter(Boolean)]);
-    visit({ file: live.file, check: data.check ?? asked.get("check") ?? [], ...Object.fromEntries(keys), ...more });
+    visit({ file: live.file, check: data.check ?? asked.get("check") ?? [], ...Object.fromEntries(keys), ...more }, "run");
   };
   const start = () => all("[name=start]").map((choice) => choice.selectedIndex).join(".");
   const otherStart = () => (live.start && start() !== byHand(0).start ? { then: "", start: start(), beyond: [] } : {});

@@ -11,7 +11,7 @@ function showMatrix() {
   for (const place of data.lost) cells.set(`${place}`, { status: "undecided", verdict: "undecided" });
   const entry = (id, { status, verdict = "not run", repairs } = cells.get(id) ?? {}) =>
     h(`td.${status ?? "soft"}`, repairs ? h("button", { value: id, onclick: () => (location.hash = id) }, verdict) : verdict);
-  fill(one("main"), header(), h("h1", data.title), description(), instance(),
+  fill(one("main"), header(), h("h1", data.title), description(), instance(), goOnButton(),
     h("p.soft", "Each number is the length of the shortest counterexample. Click a cell that has one to see its trace."),
     h("div.scrolls", h("table.matrix",
       h("tr", data.axes.slice(0, -1).map((axis) => h("th", axis.name)), across.values.map((v) => h("th", `${across.name} = ${v}`))),

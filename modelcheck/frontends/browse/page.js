@@ -54,7 +54,7 @@ function header(...tools) {
       ? [h("span.soft", "· "), proofLink("", h("b", data.check))]
       : [h("span.soft", "· check "), h("b", data.check)])),
     data.status && badge(data.status),
-    data.kind === "run" && instance(),
+    ["run", "result", "induction"].includes(data.kind) && instance(),
     h("span", { id: "progress", role: "status" }),
     h("nav", !live?.checks && warningsButton(), tools),
     live && fileBar());
@@ -75,7 +75,6 @@ const hidden = new Set(HIDDEN_AT_FIRST);
 
 const last = () => data.steps.length - 1;
 const indexOf = (number) => data.steps.findIndex((step) => step.number === number);
-const firstState = () => (data.is_assumed ? "Assumed state" : "Initial state");
 /** False for the initial state, and after the steps that a long trace leaves out. */
 const followsPrevious = (index) => data.steps[index - 1]?.number === data.steps[index].number - 1;
 const isShown = (variable) => ![variable.hidden, variable.lane, variable.id].some((name) => hidden.has(name));
@@ -111,7 +110,7 @@ function jumpTo(index) {
 
 function stepLink(number) {
   const index = indexOf(number);
-  return index >= 0 && h("button.plain.accent", { onclick: () => jumpTo(index) }, number ? `step ${number}` : firstState().toLowerCase());
+  return index >= 0 && h("button.plain.accent", { onclick: () => jumpTo(index) }, number ? `step ${number}` : "initial state");
 }
 
 /** A property's comment says what should be true. Without the first words, it would deny the verdict above it. */
@@ -150,8 +149,9 @@ function whatFailed() {
   const { violated, message, notes = [], lines: [line] = [] } = data.finding ?? {};
   const { verdict, alerts } = messages();
   const isUndecided = data.status === "undecided";
+  const remarks = remarksIn(verdict);
   const explained = data.finding && !isExplainedInPanel() && explanation(data.finding);
-  const heading = isUndecided ? "Undecided: what was found " : data.is_assumed ? "Counterexample to induction " : "What failed ";
+  const heading = isUndecided ? "Undecided: what was found " : "What failed ";
   const subtitle = message && h("p.soft", prose(titleWithCode()));
   const noted = notes.map((note) => h("p.note", prose(note)));
   // The notes may say why this run does not decide the check, which matters more than the source.
@@ -159,18 +159,38 @@ function whatFailed() {
   return h(`section.card.${violated ? (isUndecided ? "undecided" : "violated") : ""}`, { id: "failure" },
     violated && h("h2", heading, stepLink(data.violated_at), line && sourceLink(line.file, line.line)),
     h("h1", { dir: "auto" }, headingText(message || titleWithCode())),
-    live && h("div", { id: "unproved" }, unprovedNotice()),
     notesComeFirst ? [h("div.subtitle", subtitle, noted), explained] : [subtitle, explained, noted],
     data.excerpt && h("pre", data.excerpt),
     violated && !data.deciding && data.remarks.slice(0, 2).map(([, text]) => h("p.stale", prose(text))),
     violated && !data.deciding && faults(),
-    verdict && h("p", { id: "status" }, prose(verdict)),
-    live?.variants?.length && h("nav", { id: "variants" },
-      live.variants.map(([title, keys]) => h("button.chip.bad", { onclick: () => visit({ ...SEARCH, check: data.check, ...keys }) }, prose(title)))),
+    remarks.length && h("div", { id: "status" }, remarks.map(noteBlock)),
     alerts.map((text) => h("p.alert.bad", prose(text))),
     data.status === "by hand" && h("p.remark.soft", NO_VERDICT),
-    data.warnings?.map((text) => h("p.remark.soft", prose(text))));
+    data.warnings?.map((text) => h("p.remark.soft", prose(text))),
+    h("button.plain.accent", { id: "all-notes", onclick: showAllNotes, hidden: true }),
+    !hasAdvice() && variantButtons());
 }
+
+/** Beside a deciding step, which is the next thing to read, other runs alone get no card. */
+const hasAdvice = () => Boolean(helpIn(messages().verdict).length || live?.more_seconds || (!data.deciding && (live?.variants?.length || isHang())));
+
+/** True for a run on whose last state the reader can ask why it does not go on to its goal. */
+const isHang = () => Boolean(data.offers && data.finding?.violated) && (data.property === "deadlock" || data.loop !== null || data.finding.blocked_at !== null);
+
+function showDisabledSteps() {
+  opened.add("disabled");
+  if (!exploring) explore();
+  move(last());
+  one("#disabled")?.scrollIntoView({ block: "start" });
+}
+
+const adviceCard = () => nextStepCard(
+  goOnButton(),
+  variantButtons(),
+  h("nav",
+    isHang() && h("button", { id: "why-stuck", onclick: showDisabledSteps }, "See which steps are disabled, and why"),
+    live && data.status === "undecided" && !live.settings && h("button", { onclick: editSettings }, "Try other sizes and limits")),
+  helpIn(messages().verdict).map(noteBlock));
 
 /** The faults of the trace, which the first screen of the picture may not show. */
 function faults() {
@@ -226,7 +246,7 @@ const stepHeading = () => h("nav",
 
 function updateStepHeading() {
   const { number, fault, label } = data.steps[at];
-  fill(one("#details h2"), number ? [`Step ${number} `, h(fault ? "code.fault" : "code", breakable(label))] : firstState());
+  fill(one("#details h2"), number ? [`Step ${number} `, h(fault ? "code.fault" : "code", breakable(label))] : "Initial state");
   // A button that is really disabled would lose the focus.
   one("#previous").ariaDisabled = `${at === 0}`;
   one("#following").ariaDisabled = `${next() === at}`;
@@ -260,15 +280,36 @@ function stepText({ text, fault, detail, violates }) {
 
 function stepButton(number, position) {
   const offer = data.offers[number];
-  const onTrace = next() !== at && followsPrevious(next()) && data.steps[next()].name === offer.text;
+  const { number: taken } = data.steps[at];
+  // A loop that counts upwards comes back to its first step, but not to its first state.
+  const leadsToNext = at < last() ? followsPrevious(next()) : data.returns && next() !== at;
+  const onTrace = leadsToNext && data.steps[next()].name === offer.text;
+  const repeatsLoop = !onTrace && at === last() && stepOfLoop(taken + 1) === offer.text;
   const onclick = ({ currentTarget, detail: clicks }) => {
     // The second click of a double click would hit the button of another step.
     if (clicks > 1 || loading) return;
     lastTaken = { text: offer.text, position };
     onTrace ? move(next()) : leaveTrace([offer.text], currentTarget);
   };
-  return h(onTrace ? "button.offer.on" : "button.offer", { onclick, value: offer.text },
-    h("kbd", position < 9 && `${position + 1}`), stepText(offer), onTrace && h("span.tag", "in the trace"));
+  const tag = onTrace ? "in the trace" : repeatsLoop && "repeats the loop";
+  return h(tag ? "button.offer.on" : "button.offer", { onclick, value: offer.text },
+    h("kbd", position < 9 && `${position + 1}`), stepText(offer), tag && h("span.tag", tag));
+}
+
+/** The last run with a loop that was shown: the names of the steps `before` the loop, and of those `within` it. */
+let lasso;
+
+/** The name that a step would have if the loop went on; undefined if the run so far has left the loop. */
+function stepOfLoop(number) {
+  if (lasso?.check !== data.check || !lasso.within.length) return undefined;
+  const nameAt = (n) => lasso.before[n - 1] ?? lasso.within[(n - 1 - lasso.before.length) % lasso.within.length];
+  return data.steps.slice(1).every((step) => step.name === nameAt(step.number)) ? nameAt(number) : undefined;
+}
+
+function rememberLoop() {
+  if (asked.has("then")) return;
+  const names = data.steps.slice(1).map((step) => step.name);
+  lasso = data.loop === null ? undefined : { check: data.check, before: names.slice(0, data.loop), within: names.slice(data.loop) };
 }
 
 const howToGoOn = () => [
@@ -324,6 +365,8 @@ function explore() {
 
 // --- the page of a trace ---
 
+const isNarrow = () => matchMedia("(max-width: 800px)").matches; // as in page.css
+
 function select(index) {
   at = Math.max(0, Math.min(last(), index));
   const { possible, more } = data.steps[at];
@@ -350,9 +393,7 @@ function arrange() {
   one("#next").hidden = !exploring;
   one("#explore").ariaPressed = `${exploring}`;
   fill(one("#keys"), keyList());
-  if (!one("form")) return;
-  one("form").hidden = !opened.has("settings");
-  one("#settings").ariaPressed = `${opened.has("settings")}`;
+  arrangeSettings();
 }
 
 /** Fit the picture and the state to their panes again, if those have changed their size. */
@@ -371,17 +412,18 @@ const namedStep = () => data.deciding?.steps[0] ?? data.violated_at;
 
 function showRun({ isRefresh }) {
   const scrolled = one("#trace")?.scrollTop ?? 0;
-  // Without a trace to read, taking steps is all that one can do.
-  exploring ||= Boolean(live) && !(isRefresh && one("#trace")) && (asked.has("then") || !data.finding);
+  rememberLoop();
+  exploring ||= Boolean(live) && !(isRefresh && one("#trace")) && asked.has("then");
+  // On a phone, the next steps would hide what a search has found.
+  exploring &&= isRefresh || asked.has("then") || !isNarrow();
   // The instance of a proof is that of no check, so the server cannot take other steps in it.
   exploring &&= !data.is_proof;
   const hasSettings = live && !data.is_proof;
-  const settings = () => (opened.delete("settings") || opened.add("settings"), arrange());
   fill(one("main"),
     header(h("button", { id: "explore", onclick: explore, hidden: Boolean(data.is_proof) }, "Explore"),
-      hasSettings && h("button", { id: "settings", onclick: settings }, "Settings"), sharingButtons()),
+      hasSettings && settingsButton(), sharingButtons()),
     hasSettings && controls(),
-    h("div", { id: "summary" }, description(), whatFailed(), data.deciding && decidingCard(data.deciding), data.is_assumed && assumedCard(), suggestedCard()),
+    h("div", { id: "summary" }, description(), whatFailed(), data.deciding && decidingCard(data.deciding), hasAdvice() && adviceCard(), suggestedCard()),
     h("div", { id: "picture" }, h("div", { id: "trace" }, h(stepsOnlyDiffer() ? "div.run.differing" : "div.run", { id: "run" })), h("footer", { id: "legend" })),
     h("aside",
       removedRule(),
@@ -403,7 +445,8 @@ function showRun({ isRefresh }) {
     const wanted = [parseInt(location.hash.slice(1)), !isByHand && namedStep()].map(indexOf);
     select(wanted.find((index) => index >= 0) ?? last());
     isByHand ? revealRow() : revealFirst();
-    bringRowOnScreen();
+    // Unless the address names a step, a page opens at its headline.
+    if (location.hash) bringRowOnScreen();
     focusSteps();
   };
   onhashchange();
@@ -476,7 +519,7 @@ function show(page, { isRefresh = false } = {}) {
   document.title = page.title;
   one("main").className = `${data.kind}-page`;
   onhashchange = null;
-  ({ run: showRun, matrix: showMatrix, proof: showProof, index: showIndex, error: showError })[data.kind]({ isRefresh });
+  ({ run: showRun, result: showResult, induction: showInduction, matrix: showMatrix, proof: showProof, index: showIndex, error: showError })[data.kind]({ isRefresh });
 }
 
 show(document);

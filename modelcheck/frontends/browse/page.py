@@ -18,7 +18,7 @@ Document: TypeAlias = dict[str, Any]
 
 _SCRIPTS = (
     *("picture.js", "fitting.js", "lanes.js", "state.js", "source.js", "sharing.js"),
-    *("live.js", "matrix.js", "proof.js", "index.js", "page.js"),
+    *("live.js", "matrix.js", "proof.js", "notes.js", "result.js", "index.js", "page.js"),
 )
 _DATA = '<script id="data" type="application/json">'
 _LONG_NAME = re.compile(r"(?<![\\\w])\w{100,}", re.ASCII)

@@ -52,7 +52,7 @@ function pictureRow({ name, arguments: given, styles, tags, is_abbreviated }, in
   const row = h(`div.row.${styles.join(".")}${isGiven(number) ? ".given" : ""}`, { onclick: () => move(index) },
     h("span.number", `${number}`),
     h("span.name",
-      h(number ? "span.label" : "span.label.soft", { title: label }, number ? name : firstState().toLowerCase(), given && h("span.soft", given)),
+      h(number ? "span.label" : "span.label.soft", { title: label }, number ? name : "initial state", given && h("span.soft", given)),
       tags.map(mark)),
     h("span.facts", isGiven(number) && h("span.fact.soft", "(given)"), wholeLabel, facts(index)));
   row.dataset.step = number;
@@ -95,8 +95,10 @@ function revealRow(share) {
 /** In a narrow window the page scrolls too, and the part of the picture that has the row may be off the screen. */
 function bringRowOnScreen() {
   const row = one("#run .row.on");
-  const isOff = () => row.getBoundingClientRect().top < 0 || row.getBoundingClientRect().bottom > innerHeight;
-  if (row.getBoundingClientRect().bottom > innerHeight) revealRow(0);
+  // The buttons that select a step lie over the foot of such a window.
+  const bottom = isNarrow() ? one("#details > nav").getBoundingClientRect().top : innerHeight;
+  const isOff = () => row.getBoundingClientRect().top < 0 || row.getBoundingClientRect().bottom > bottom;
+  if (row.getBoundingClientRect().bottom > bottom) revealRow(0);
   if (isOff()) row.scrollIntoView({ block: "nearest" });
 }
 

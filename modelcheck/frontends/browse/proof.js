@@ -1,5 +1,5 @@
 "use strict";
-// The overview of a proof, and what the page of one of its counterexamples has beyond a trace.
+// The overview of a proof, and the page of a counterexample to induction.
 
 /** A link to a page of this proof: a counterexample, or for "" the overview. */
 function proofLink(property, ...text) {
@@ -37,6 +37,7 @@ const suggestedCard = () => data.suggestions?.length && h("section.card", { id: 
 function showProof() {
   fill(one("main"), header(), h("h1", data.title), description(),
     h("pre", { id: "status" }, data.line),
+    goOnButton(),
     suggestedCard(),
     data.runs.length && [
       h("h2", "Counterexamples"),
@@ -46,19 +47,40 @@ function showProof() {
     data.details.length && [h("h2", "Report"), data.details.map((text) => h("pre.paragraph", text))]);
 }
 
-/** The states of a counterexample to induction side by side, with the variables that matter for its step. */
-function assumedCard() {
+/** The states of a counterexample to induction side by side, with the variables that `isListed` selects. */
+function statesTable(id, isListed) {
   const states = data.steps.filter((step) => step.taken);
   const row = (variable, position) => {
-    let text;
+    let value;
     return h("tr", h("td.soft", `${variable.lane}.${variable.name}`), states.map((step, index) => {
       const written = step.values.find(([at]) => at === position);
-      if (written) text = plainText(written[1], variable.collection);
-      return h(written && index ? "td.changed" : "td", breakable(text));
+      const old = written && index ? value : undefined;
+      if (written) value = written[1];
+      return h(old === undefined ? "td" : "td.changed", valueText({ value, old, collection: variable.collection }));
     }));
   };
-  return h("section.card", { id: "assumed" },
-    h("table.state",
+  return h("div.scrolls", { id },
+    h("table.state.sides",
       h("tr", h("td.corner"), states.map((step) => h("th", step.number ? ["after ", breakable(step.label)] : "assumed state"))),
-      data.variables.map((variable, position) => [null, "proof variables"].includes(variable.hidden) && row(variable, position))));
+      data.variables.map((variable, position) => isListed(variable) && row(variable, position))));
+}
+
+function showInduction() {
+  const { lines: [line], notes } = data.finding;
+  const matters = (variable) => [null, "proof variables"].includes(variable.hidden);
+  const steps = data.steps.slice(1).filter((step) => data.actions[step.action]?.length);
+  fill(one("main"), header(sharingButtons()),
+    h("div.cards",
+      h("section.card.violated", { id: "failure" },
+        h("h2", "Counterexample to induction ", line && sourceLink(line.file, line.line)),
+        h("h1", headingText(data.title)),
+        explanation(data.finding),
+        data.excerpt && h("pre", data.excerpt),
+        notes.map((note) => h("p.note", prose(note)))),
+      suggestedCard() || nextStepCard(goOnButton(), notesIn(data.help).map(noteBlock))),
+    h("section",
+      statesTable("assumed", matters),
+      !data.variables.every(matters) && h("details", h("summary", "Other variables"), statesTable("others", (variable) => !matters(variable)))),
+    steps.map((step) => h("section", h("h2", `Step ${step.number} `, h("code", breakable(step.label))), sourceOfStep(step))),
+    h("section", h("button", { id: "enlarge", onclick: () => showSource(data.file) }, "Read the source")));
 }

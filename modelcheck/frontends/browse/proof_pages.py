@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
 
@@ -29,7 +30,7 @@ from modelcheck.language.loading.file import File
 from modelcheck.pipelines.proofs.result import PipelineProofResult
 from modelcheck.report.checks.finding_picture import picture_of_finding
 from modelcheck.report.proofs import counterexamples, rank
-from modelcheck.report.proofs.open_queries import line_span
+from modelcheck.report.proofs.open_queries import help_text, line_span
 from modelcheck.report.proofs.text import step_text, suggestion_intro
 from modelcheck.report.reports import Report, ReportOptions
 from modelcheck.report.trace.picture.build import drawn_picture_of
@@ -91,6 +92,7 @@ def _documents(
         "property": "",
         "status": report_status(report),
         "about": prose(result.proof.doc),
+        "is_unknown": result.verdict is ProofVerdict.UNKNOWN,
         "line": report.line,
         "details": report.details,
         "table": table,
@@ -139,11 +141,17 @@ def _counterexample_document(file: File, result: ProofResult, found: Counterexam
         "property": _key(*counterexamples.query_of(found)),
         "settings": counterexamples.instance(found.instance),
         "violated_at": picture.last,
-        "is_assumed": is_assumed,
+        "kind": "induction" if is_assumed else "run",
+        "help": _help(result) if is_assumed else "",
         "suggestions": _suggestions(s for s in result.steps if found in s.counterexamples),
         "excerpt": failed and rank.explained(found, failed, (), "", WIDTH),
         "scenario": None,  # the instance is that of no check
     }
+
+
+def _help(result: ProofResult) -> str:
+    """Return what the report says to do, with each statement on one line."""
+    return help_text(result, "", sys.maxsize)
 
 
 def _picture(

@@ -37,5 +37,5 @@ async function copyScenario() {
 
 const sharingButtons = () => [
   data.scenario && h("button", { id: "copy", onclick: copyScenario, title: "Copy this run, to paste it into the model" }, "Copy as scenario"),
-  live && h("button", { id: "save", onclick: save, title: "Save this run as one page that needs no server" }, "Save"),
+  live && h("button", { id: "save", onclick: save, title: "Save this page as one file that needs no server" }, "Save"),
 ];

@@ -8,6 +8,7 @@ run?file=&check=  a search, and its counterexample; further keys:
     property      whose trace is wanted
     then          instead of a search: steps taken by hand, with `|` between them
     start         which initial values these begin with
+    seconds       a longer time limit; `matrix` has this key too
     beyond        if they are taken without the limits, a `loop_key`
 run?file=&check=proof NAME  a proof; `property` selects one of its counterexamples
 run?record=       a recorded run, without a search; with the same further keys
@@ -52,13 +53,11 @@ from modelcheck.frontends.browse.documents import (
     error_document,
     finding_document,
     found_document,
-    headline,
     matrix_document,
-    outcome_word,
+    neighbour_document,
     outdated_document,
     record_document,
     run_document,
-    status_word,
     verdict_text,
 )
 from modelcheck.frontends.browse.gallery import Gallery
@@ -66,9 +65,11 @@ from modelcheck.frontends.browse.hints import hints
 from modelcheck.frontends.browse.outline import outline, proof_entry
 from modelcheck.frontends.browse.page import Document, page
 from modelcheck.frontends.browse.proof_pages import PROOF
+from modelcheck.frontends.browse.result_page import out_of_time_document, result_document
 from modelcheck.frontends.browse.served_files import ServedFiles, Version, name_of
 from modelcheck.frontends.browse.static_report import entry, index_document
 from modelcheck.frontends.browse.stepping import ManualStepper
+from modelcheck.frontends.browse.time_limit import TimeLimit, lacked_time
 from modelcheck.frontends.browse.verdicts import Examine, Prove, Search, Verdicts
 from modelcheck.frontends.running.proof_names import named_proofs
 from modelcheck.frontends.running.records import BrokenModel, file_of, read_record
@@ -77,10 +78,11 @@ from modelcheck.language.loading.file import File
 from modelcheck.language.loading.settings import as_line, read_line, read_options
 from modelcheck.report import snippet
 from modelcheck.report.checks import words
-from modelcheck.report.checks.result_notes import VariantRun, variant_runs
+from modelcheck.report.checks.result_notes import VariantRun, objecting_run, variant_runs
 from modelcheck.report.trace.picture.build import drawn_picture_of
 from modelcheck.support.callbacks import do_nothing, never
 from modelcheck.support.diagnostics import Diagnostic, SpecError
+from modelcheck.support.stopping import OutOfTime
 from modelcheck.support.text import command_line, prose
 
 POLLED = "stamp", "results"
@@ -101,6 +103,7 @@ class Website:
     prove    None if proofs are not shown
     examine  finds the warnings about a file, once all its checks have run
     should_stop  true if the current search is being interrupted
+    time_limit   that which `search`, `run_check` and `prove` obey
     """
 
     def __init__(
@@ -115,6 +118,7 @@ class Website:
         prove: Prove | None = None,
         examine: Examine = lambda file, _: file.warnings,
         should_stop: Callable[[], bool] = never,
+        time_limit: TimeLimit | None = None,
     ) -> None:
         self._files = ServedFiles(paths)
         self._gallery = Gallery(records, self._files, should_stop, start_item)
@@ -122,7 +126,11 @@ class Website:
         self._run_check = run_check or search
         self._start_item = start_item
         names = list(map(name_of, named))
-        self._verdicts = Verdicts(self._files, names, self._run_check, prove, examine, should_stop)
+        self._should_stop = should_stop
+        self._time_limit = time_limit or TimeLimit()
+        self._verdicts = Verdicts(
+            self._files, names, self._run_check, prove, examine, should_stop, self._time_limit
+        )
 
     def answer(self, route: str, query: str) -> str | None:
         """Return the response body for a route and query string; None if there is no such page."""
@@ -158,7 +166,7 @@ class Website:
             names = self._verdicts.names_in(version.file)
             if route == "matrix":
                 version.file.require_checks()
-                document = self._matrix(version)
+                document = self._matrix(version, live)
                 live |= self._results(name, version)
             else:
                 shown = [text for text in every.get("show", ()) if text.strip()]
@@ -177,7 +185,16 @@ class Website:
             document = _diagnostics(name or record, error)
         except Departure as departure:
             document = outdated_document(record, departure)
+        except OutOfTime:
+            self._offer_more_time(live)
+            document = out_of_time_document(parameters.get("check") or name or record)
         return page({**document, "index": ".", "live": live})
+
+    def _offer_more_time(self, live: Document) -> None:
+        """Give a page the button that goes on. Raises OutOfTime if the work was interrupted."""
+        if self._should_stop():
+            raise OutOfTime
+        live["more_seconds"] = self._time_limit.longer
 
     def _watching(self, keys: Mapping[str, str]) -> Document:
         """Begin the server's part of a page, with what tells it that it is out of date.
@@ -251,13 +268,16 @@ class Website:
         ]
         return [*checks.values(), *others]
 
-    def _matrix(self, version: Version) -> Document:
+    def _matrix(self, version: Version, live: Document) -> Document:
         file = version.file
         axes = matrix_axes(file)
         places = product(*(axis.values for axis in axes))
         cells = (cell for place in places for cell in cells_at(file, file.checks[0].name, place))
         searched = ((c, self._verdicts.outcome(version, c.check, self._search)) for c in cells)
-        return matrix_document(file, Matrix.of(axes, searched), self._start_item)
+        matrix = Matrix.of(axes, searched)
+        if any(lacked_time(outcome) for _, outcome in matrix.cells):
+            self._offer_more_time(live)
+        return matrix_document(file, matrix, self._start_item)
 
     def _proof(
         self, version: Version, name: str, parameters: Mapping[str, str], live: Document
@@ -267,6 +287,8 @@ class Website:
         live["has_settings"] = bool(settings)
         pages = self._verdicts.proof(live["file"], version, name, settings).pages
         live["traces"] = [(document["property"], document["title"]) for document in pages]
+        if pages[0]["is_unknown"]:
+            self._offer_more_time(live)
         wanted = parameters.get("property")
         found = next((document for document in pages if document["property"] == wanted), pages[0])
         return found | {"check": name}  # the default proof has another name than it is asked by
@@ -287,8 +309,6 @@ class Website:
         settings = _settings(parameters)
         check: Check = file.instance(name, settings, shown=shown)
         wanted = parameters.get("property")
-        heading: Document = {}
-        began: tuple[str, ...] = ()
         live["has_settings"] = bool(settings)
         live["restoring"] = _restoring_checks(file, check)
         if recorded is not None and "then" not in parameters:
@@ -303,37 +323,8 @@ class Website:
             command = _command(settings, parameters["record"], run.name)
             return record_document(file, opened, next_steps=True) | command
         if "then" not in parameters:
-            outcome = self._verdicts.outcome(version, check, self._run_check)
-            if not settings:
-                self._verdicts.note(live["file"], version, outcome)
-            undecided = [
-                result.name for result in outcome.results if result.verdict is Verdict.UNDECIDED
-            ]
-            if wanted in undecided and outcome.as_expected is False:
-                # The search has stopped at another failure.
-                outcome = self._verdicts.outcome(version, check, self._search)
-            began = () if outcome.began is None else ("--from", outcome.began.name)
-            found = _chosen_run(outcome, wanted, live)
-            trace = None if found is None else found.result.trace
-            live["variants"] = [_variant_link(settings, run) for run in variant_runs(outcome)]
-            # The trace belongs to the model that was searched.
-            searched = outcome.check if found is None else found.outcome.check
-            check = evolve(searched, model=evolve(searched.model, shown=check.model.shown))
-            if found is not None and trace is not None:
-                result = _showing(found.result, check)
-                live["start"] = _initial_choices(result.model_of_trace(check.model), trace)
-                found = evolve(found, outcome=evolve(found.outcome, check=check), result=result)
-                command = _command(settings, live["file"], name, result.name, *began)
-                document = found_document(file, outcome, found, next_steps=True)
-                live["verdict"] = verdict_text(outcome, document)
-                return document | command
-            live["verdict"] = verdict_text(outcome)
-            status = outcome_word(outcome)
-            if found:
-                status = status_word(outcome.status, check, found.result)
-            title = words.run_title(found) if found else headline(outcome)
-            heading = {"title": title, "status": status}
-        if beyond := parameters.get("beyond") if "then" in parameters else None:
+            return self._searched(version, check, settings, shown, wanted, live)
+        if beyond := parameters.get("beyond"):
             check = unlimited(check, beyond)
         stepper = ManualStepper(check.model)
         trace = _by_hand(stepper, parameters, live)
@@ -345,15 +336,81 @@ class Website:
             explained = explain_trace(check.model, trace)
             picture = drawn_picture_of(explained, field_names=True)
             document = run_document(file, check, explained, picture, next_steps=True)
-            document |= heading or {"status": "by hand"}
+            document["status"] = "by hand"
         if beyond:
             document |= {"beyond": beyond, "scenario": limited_scenario(file, check, trace)}
             document["warnings"] = ["These steps are taken in the design without its limits."]
         if (scenario := document["scenario"]) is None:
-            return document | _command(settings, live["file"], name, *began)
+            return document | _command(settings, live["file"], name)
         # No command line takes these steps, until their scenario is in the model.
         command = _command(Settings(), live["file"], scenario["name"], scenario_name(0))
         return document | command | {"needs_scenario": True}
+
+    def _searched(
+        self,
+        version: Version,
+        check: Check,
+        settings: Settings,
+        shown: Sequence[str],
+        wanted: str | None,
+        live: Document,
+    ) -> Document:
+        """Search a check, and build the page data of a run, or else of its result."""
+        outcome = self._verdicts.outcome(version, check, self._run_check)
+        if not settings:
+            self._verdicts.note(live["file"], version, outcome)
+        undecided = [r.name for r in outcome.results if r.verdict is Verdict.UNDECIDED]
+        if wanted in undecided and outcome.as_expected is False:
+            # The search has stopped at another failure.
+            outcome = self._verdicts.outcome(version, check, self._search)
+        if lacked_time(outcome):
+            self._offer_more_time(live)
+        try:
+            if document := _found_page(version.file, outcome, settings, shown, wanted, live):
+                return document
+        except OutOfTime:
+            self._offer_more_time(live)
+            self._start_item()
+            live["warnings"].append("The time limit was reached while the run was being drawn.")
+        live["variants"] = [_variant_link(settings, run) for run in variant_runs(outcome)]
+        return result_document(version.file, outcome)
+
+
+def _found_page(
+    file: File,
+    outcome: Outcome,
+    settings: Settings,
+    shown: Sequence[str],
+    wanted: str | None,
+    live: Document,
+) -> Document | None:
+    """Build the page data of the run that an outcome leads with, or `wanted`; None without one."""
+    name = outcome.check.name
+    neighbour = objecting_run(outcome)
+    found = _chosen_run(outcome, neighbour, wanted, live)
+    if found is None or found.result.trace is None:
+        return None
+    if neighbour is not None and found is not neighbour.run:
+        neighbour = None
+    others = (run for run in variant_runs(outcome) if not neighbour or run.title != neighbour.title)
+    variants = [_variant_link(settings, run) for run in others]
+    if neighbour is not None:
+        settings |= neighbour.change
+    # The trace belongs to the model that was searched.
+    check = found.outcome.check
+    expressions = file.instance(name, settings, shown=shown).model.shown if shown else ()
+    check = evolve(check, model=evolve(check.model, shown=expressions))
+    result = _showing(found.result, check)
+    start = _initial_choices(result.model_of_trace(check.model), found.result.trace)
+    found = evolve(found, outcome=evolve(found.outcome, check=check), result=result)
+    if neighbour is None:
+        document = found_document(file, outcome, found, next_steps=True)
+    else:
+        document = neighbour_document(file, found, neighbour.title)
+        live["settings"] = _keys(settings)  # further steps are taken in the neighbour
+    live |= {"start": start, "variants": variants, "verdict": verdict_text(outcome, document)}
+    began = () if outcome.began is None else ("--from", outcome.began.name)
+    return document | _command(settings, live["file"], name, result.name, *began)
 
 
 def _settings(parameters: Mapping[str, str]) -> Settings:
@@ -363,9 +420,11 @@ def _settings(parameters: Mapping[str, str]) -> Settings:
 
 def _variant_link(own: Settings, variant: VariantRun) -> tuple[str, dict[str, str]]:
     """Return the title of a run with other settings than the page's, and the keys that open it."""
-    settings = own | variant.change
-    keys = {"set": as_line(settings), "faults": settings.faults_argument}
-    return variant.title, keys | {"property": variant.run.result.name}
+    return variant.title, _keys(own | variant.change) | {"property": variant.run.result.name}
+
+
+def _keys(settings: Settings) -> dict[str, str]:
+    return {"set": as_line(settings), "faults": settings.faults_argument}
 
 
 def _command(settings: Settings, *arguments: str) -> Document:
@@ -386,7 +445,9 @@ def _showing(result: PropertyResult, check: Check) -> PropertyResult:
     return evolve(result, endless_loop=evolve(loop, model=model))
 
 
-def _chosen_run(outcome: Outcome, wanted: str | None, live: Document) -> FoundRun | None:
+def _chosen_run(
+    outcome: Outcome, neighbour: VariantRun | None, wanted: str | None, live: Document
+) -> FoundRun | None:
     """Return the trace of `wanted`, or else the leading run. Add the menu of traces to `live`."""
     runs = {r.name: FoundRun(outcome, r) for r in outcome.results if r.trace is not None}
     leading = leading_run(outcome) if violated_in(outcome) else None
@@ -394,6 +455,10 @@ def _chosen_run(outcome: Outcome, wanted: str | None, live: Document) -> FoundRu
         runs = {"": leading, **runs}  # its property's name stands for the shortest trace
         live["trace"] = wanted if wanted in runs else ""
     live["traces"] = [(name, words.run_title(run)) for name, run in runs.items()]
+    if leading is None and neighbour is not None:
+        leading = neighbour.run
+        live["traces"].insert(0, ("", neighbour.title))
+        live["trace"] = wanted if wanted in runs else ""
     return runs.get(wanted or "", leading)
 
 

@@ -7,6 +7,7 @@ any other page may interrupt that. An interrupted search has no result, and is s
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Sequence
+from contextlib import suppress
 from typing import TypeAlias
 
 from attrs import Factory
@@ -15,6 +16,7 @@ from modelcheck.core.model.model import Check
 from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.expectations import expected_failures, fails_as_expected
 from modelcheck.core.results.outcome import Outcome
+from modelcheck.core.results.reasons import UndecidedReason
 from modelcheck.core.results.result import Status
 from modelcheck.core.results.runs.wanted import Wanted
 from modelcheck.explaining.runs.outcomes import explain_runs
@@ -22,12 +24,15 @@ from modelcheck.frontends.browse.documents import outcome_word, report_status
 from modelcheck.frontends.browse.page import Document
 from modelcheck.frontends.browse.proof_pages import PROOF
 from modelcheck.frontends.browse.served_files import ServedFiles, Version
+from modelcheck.frontends.browse.time_limit import TimeLimit, lacked_time
 from modelcheck.frontends.running.records import with_place
 from modelcheck.language.loading.file import File
 from modelcheck.report.checks import summary
+from modelcheck.report.reasons import reason_text
 from modelcheck.report.reports import Report
 from modelcheck.support.diagnostics import Diagnostic, SpecError
 from modelcheck.support.lazy_attrs import define
+from modelcheck.support.stopping import OutOfTime
 
 Search: TypeAlias = Callable[[Check], Outcome]
 
@@ -39,6 +44,7 @@ Examine: TypeAlias = Callable[[File, Sequence[Outcome]], Sequence[Diagnostic]]
 
 _KEPT = 256  # outcomes
 _UNFINISHED = "error", "it did not finish; see the terminal in which `modelcheck browse` is running"
+_OUT_OF_TIME = "undecided", reason_text(UndecidedReason.NO_TIME)
 
 
 @define
@@ -88,6 +94,7 @@ class Verdicts:
         prove: Prove | None,
         examine: Examine,
         should_stop: Callable[[], bool],
+        time_limit: TimeLimit,
     ) -> None:
         self._files = files
         self._named = named
@@ -95,6 +102,7 @@ class Verdicts:
         self._prove = prove
         self._examine = examine
         self._should_stop = should_stop
+        self._time_limit = time_limit
         self._proofs: dict[tuple[object, ...], Report] = {}
         self._outcomes: dict[tuple[object, ...], Outcome] = {}
         self._results: dict[str, _FileResults] = {}
@@ -105,21 +113,25 @@ class Verdicts:
         return list(dict.fromkeys([*self._named, *sorted(self._files.saved)]))
 
     def outcome(self, version: Version, check: Check, search: Search) -> Outcome:
-        """Search a check of a file, unless that has been done."""
+        """Search a check of a file, unless that has been done with enough time, or the same."""
         key = version.stamp, check.name, check.model.settings, check.expectations, search
-        if key in self._outcomes:
-            return self._outcomes[key]
-        outcome = explain_runs(search(check), Wanted.LINE)
-        self._keep(self._outcomes, key, outcome)
+        timed = *key, self._time_limit.seconds
+        if (outcome := self._outcomes.get(key, self._outcomes.get(timed))) is not None:
+            return outcome
+        outcome = search(check)
+        with suppress(OutOfTime):  # the verdict stands without the message of its violation
+            outcome = explain_runs(outcome, Wanted.LINE)
+        self._keep(self._outcomes, timed if lacked_time(outcome) else key, outcome)
         return outcome
 
     def proof(self, name: str, version: Version, proof: str, settings: Settings) -> Report:
         """Run a proof of the file `name`, unless that has been done. Raises SpecError."""
         assert self._prove is not None
         key = version.stamp, proof, settings
-        if (report := self._proofs.get(key)) is None:
+        timed = *key, self._time_limit.seconds
+        if (report := self._proofs.get(key, self._proofs.get(timed))) is None:
             report = self._prove(version.file, proof.removeprefix(PROOF), settings)
-            self._keep(self._proofs, key, report)
+            self._keep(self._proofs, timed if report.status is Status.UNDECIDED else key, report)
         if not (settings or self._should_stop()):
             results = self._of_version(name, version)
             results.checks[proof] = report_status(report), report.summary
@@ -192,6 +204,8 @@ class Verdicts:
                     results.outcomes[check] = outcome
             except SpecError as error:
                 result = "error", with_place(error)
+            except OutOfTime:
+                result = _OUT_OF_TIME
             finally:
                 if not self._should_stop():
                     results.checks[check] = result

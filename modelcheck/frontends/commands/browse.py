@@ -24,6 +24,7 @@ from modelcheck.frontends.browse.page import page
 from modelcheck.frontends.browse.proof_pages import with_proof_pages
 from modelcheck.frontends.browse.server import Server
 from modelcheck.frontends.browse.site import POLLED, Website
+from modelcheck.frontends.browse.time_limit import DEFAULT_SECONDS, TimeLimit
 from modelcheck.frontends.commands.check_reporter import (
     TerminalReporter,
     terminal_runner,
@@ -43,10 +44,8 @@ from modelcheck.support.diagnostics import Diagnostic, SpecError
 from modelcheck.support.lazy_attrs import define
 from modelcheck.support.limits import Limits
 from modelcheck.support.source import real_path
+from modelcheck.support.stopping import OutOfTime
 from modelcheck.support.text import command_line
-
-_SECONDS = 30.0
-"""The default time limit of a search. No other page is served while one waits for its search."""
 
 _BETWEEN_LOOKS_SECONDS = 0.2
 
@@ -64,6 +63,9 @@ class Browsing:
     options: CheckOptions
     out: Console
     _starts: dict[tuple[str, str], Start] = Factory(dict)  # of `--from`, by file and check
+    _time_limit: TimeLimit = Factory(
+        lambda self: TimeLimit(_or_default(self.options.limits.seconds)), takes_self=True
+    )
 
     def browse(
         self,
@@ -76,6 +78,7 @@ class Browsing:
         start: str | None = None,
     ) -> None:
         """Start the server, and open the given trace step or else the index."""
+        self._start_item()
         with self.out.guarded("browse"):
             records = list[Path]()
             own = list[Path]()
@@ -95,6 +98,7 @@ class Browsing:
                 keys = {"record": records[0].as_posix(), "property": name or check}
             elif len(own) == 1:
                 check = check or self._first_failed_check(own[0])
+                self._start_item()  # those searches may have used up their time
                 keys = {"file": shipped.called(own[0].as_posix()), "check": check, "property": name}
             site = self.website(own, [Path(file)] if file and records else [])
             server = _listening(port)
@@ -121,6 +125,7 @@ class Browsing:
             prove=self._prove,
             examine=self._examine,
             should_stop=interruption.is_requested,
+            time_limit=self._time_limit,
         )
 
     def _first_failed_check(self, path: Path) -> str | None:
@@ -128,7 +133,8 @@ class Browsing:
         if path.resolve() in (protocol.resolve() for protocol in shipped.protocols()):
             return None
         end = monotonic() + _SECONDS_TO_CHOOSE
-        with suppress(SpecError):  # the page shows the error
+        interruption.start_item(_SECONDS_TO_CHOOSE)
+        with suppress(SpecError, OutOfTime):  # the page shows the error, and has its own time
             file = load_file(path)
             if len(file.checks) == 1:
                 return None
@@ -146,7 +152,7 @@ class Browsing:
         return None
 
     def _start_item(self) -> None:
-        interruption.start_item(_SECONDS if self.out.seconds is None else self.out.seconds)
+        interruption.start_item(self._time_limit.around_searches)
 
     def _answer(self, site: Website, server: Server, route: str, query: str) -> str | None:
         stamp = site.answer("stamp", query) if route == "results" else None
@@ -168,11 +174,12 @@ class Browsing:
         return "{}"  # a page that is still open asks again, unless Ctrl-C has ended the server
 
     def _page(self, site: Website, route: str, query: str) -> str | None:
+        self._time_limit.choose(query)
         self._start_item()
         with self.out.guarded(f"page {route}?{query}"):
             return site.answer(route, query)
         text = "The request failed. See the terminal in which `modelcheck browse` is running."
-        return page(error_document("Error", text) | {"live": {}})
+        return page(error_document("Error", text) | {"index": ".", "live": {}})
 
     def _run_check(self, check: Check) -> Outcome:
         assert isinstance(check, LoadedCheck) and check.settings is not None
@@ -181,7 +188,9 @@ class Browsing:
         outcome = browsing._search(check, stop_at_failure=True)
         topics = Topic.LEADING_RUN | Topic.SYMPTOMS | Topic.FURTHER_SEARCHES
         options = options.with_search(limits=self._limits())  # for its further searches
-        return Runner(options, TerminalReporter(options, self.out)).explain(outcome, topics)
+        outcome = Runner(options, TerminalReporter(options, self.out)).explain(outcome, topics)
+        self._start_item()  # each of them has had a limit of its own
+        return outcome
 
     def _examine(self, file: File, outcomes: Sequence[Outcome]) -> Sequence[Diagnostic]:
         # The results of a file are those with its own settings.
@@ -189,8 +198,7 @@ class Browsing:
         return warnings_for_a_page(file, outcomes, options, self.out)
 
     def _limits(self) -> Limits:
-        limits = self.options.limits
-        return evolve(limits, seconds=_SECONDS) if limits.seconds is None else limits
+        return evolve(self.options.limits, seconds=self._time_limit.seconds)
 
     def _prove(self, file: File, name: str, settings: Settings) -> Report:
         # These load Z3.
@@ -221,13 +229,15 @@ class Browsing:
         start = None
         if isinstance(check, LoadedCheck):
             start = self._starts.get((real_path(check.file.path), check.name))
-        return terminal_runner(self.options, self.out).decide(
+        outcome = terminal_runner(self.options, self.out).decide(
             check,
             limits=self._limits(),
             stop_at_failure=stop_at_failure,
             samples_states=True,  # for the warnings about the file
             start=start,
         )
+        self._start_item()  # a search that has used up its time still gets its page
+        return outcome
 
 
 class _Watched:
@@ -244,6 +254,10 @@ class _Watched:
             self._next_look = monotonic() + _BETWEEN_LOOKS_SECONDS
             self.was_true = self._reason()
         return self.was_true
+
+
+def _or_default(seconds: float | None) -> float:
+    return DEFAULT_SECONDS if seconds is None else seconds
 
 
 def _listening(port: int) -> Server:

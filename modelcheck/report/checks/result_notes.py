@@ -61,6 +61,13 @@ class VariantRun:
     command: str
 
 
+def objecting_run(outcome: Outcome) -> VariantRun | None:
+    """Return the run of the first neighbour that withholds the pass; None if there is none."""
+    neighbours = CheckResult.of(outcome).neighbours
+    changes = [n.change | n.limits for n in neighbours if n.withholds_pass]
+    return next((run for run in variant_runs(outcome) if run.change in changes), None)
+
+
 def variant_runs(outcome: Outcome) -> Iterator[VariantRun]:
     """Yield the runs of a check's neighbours, of its other causes, and of a smaller instance."""
     result = CheckResult.of(outcome)
