@@ -24,7 +24,7 @@ from attrs import evolve
 
 from modelcheck.core.model.model import Check
 from modelcheck.core.model.related_checks import Baseline
-from modelcheck.core.model.settings import Undone
+from modelcheck.core.model.settings import Settings, Undone
 from modelcheck.core.model.view import outermost
 from modelcheck.core.results.expectations import should_hold
 from modelcheck.core.results.outcome import VIOLATED, PropertyResult
@@ -64,6 +64,14 @@ def dependence_of(
     return if_time_allows(partial(_first_explanation, check, result, result.trace, searched))
 
 
+def raised_for(check: Check, result: PropertyResult) -> Settings:
+    """Return the parameters of limits that were raised for the recovery run that found a trace."""
+    if result.origin is None or result.endless_loop is not None:
+        return Settings()
+    own, used = check.model.settings.numbers, result.origin.model.settings.numbers
+    return Settings({name: number for name, number in used.items() if own.get(name) != number})
+
+
 def edit_behind_failure(check: Check, searched: SearchedBaselines) -> Undone | None:
     """Return the edits without which a check that has failed without a trace passes, if known."""
     baselines = check.edit_baselines(()) if isinstance(check, LoadedCheck) else ()
@@ -89,7 +97,11 @@ def _first_explanation(
     check: LoadedCheck, result: PropertyResult, trace: Trace, searched: SearchedBaselines
 ) -> Dependence | None:
     """Try the baselines in order. One that is merely too small is used only as a last resort."""
-    declared = list(check.declared_baselines(result.name))
+    # The baselines need the higher limits of the trace, or these would seem to be the difference.
+    if (higher := raised_for(check, result)) and check.settings is not None:
+        raised = check.file.instance(check.name, check.settings | higher)
+        check = evolve(raised, blames_edits=check.blames_edits, blames_stages=check.blames_stages)
+    declared = [b for b in check.declared_baselines(result.name) if b[0].name not in higher.numbers]
     # A pipeline is meant to survive its faults, so a stage's setting says more than a budget.
     stages = check.model.pipeline.stages
     budgets = [baseline for baseline in declared if baseline[0].kind == "faults" and stages]

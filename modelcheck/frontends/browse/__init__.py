@@ -1,6 +1,6 @@
 """The interactive HTML page for exploring a trace, as a single file or from a local server.
 
-`documents.py`, `result_page.py` and `proof_pages.py` build the data of a page; `page.py` renders it.
+`documents.py`, `result_page.py` and `proof_pages.py` build a page's data, and `page.py` renders it.
 `static_report.py` writes such pages into a directory. `server.py` serves them by the routes of
 `site.py`, which follows the disk through `served_files.py`, `verdicts.py` and `gallery.py`.
 

@@ -90,7 +90,7 @@ onpopstate = () => {
 };
 
 const byHand = (until, more = []) => ({
-  ...live.settings,
+  ...(live.raised ?? live.settings), // a recovery run has higher limits, and a neighbour other sizes
   check: data.check,
   then: [...data.steps.slice(1, until + 1).map((step) => step.name), ...more].join("|"),
   start: live.start.map((choice) => choice.chosen).join("."),

@@ -1,4 +1,4 @@
-"""Builds the page data of a check that has no run to show: its result, and that of each property."""
+"""Builds the page data of a check without a run to show: its result, and that of each property."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ def result_document(file: File, outcome: Outcome) -> Document:
 
 
 def out_of_time_document(name: str) -> Document:
-    """Build the page data for a check, proof, record or file whose time has ended before a result."""
+    """Build the page data for a check, a proof or a file whose time has ended before a result."""
     return {
         "kind": "result",
         "title": f"{name}: out of time",

@@ -1,4 +1,4 @@
-"""The time limit of the searches for a page. A page that has run out of time offers a longer one."""
+"""The time limit of the searches for a page. A page that has used it up offers a longer one."""
 
 from __future__ import annotations
 
