@@ -1,4 +1,4 @@
-"""Keeps a run that goes beyond a `limit`. It is a run only of the design without its limits."""
+"""Keeps a run that goes beyond a `limit`. It is a run only with higher limits, or with none."""
 
 from __future__ import annotations
 
@@ -20,6 +20,7 @@ from modelcheck.explaining.runs.as_scenario import as_scenario
 from modelcheck.frontends.browse.page import Document, shortened
 from modelcheck.frontends.browse.stepping import ManualStepper
 from modelcheck.language.loading.file import File, LoadedCheck
+from modelcheck.language.loading.settings import as_line
 from modelcheck.support.diagnostics import SpecError
 
 _RAISED_BY = 0, 1, 2, 4, 8, 16, 32
@@ -47,6 +48,21 @@ def limited_scenario(file: File, check: Check, trace: Trace) -> Document | None:
 
     It raises the parameters of the limits. If that is not enough, it ends where a limit stops it.
     """
+    return _scenario(file, trace, _least_raised(file, check, trace))
+
+
+def recovery_keys(file: File, check: Check, trace: Trace) -> Document:
+    """Return the `scenario` of a recovery run, and the settings `raised` with which it can go on.
+
+    The limits of that run itself are so high that a step by hand could take minutes.
+    """
+    best = _least_raised(file, check, trace)
+    settings = best[0].settings if best and isinstance(best[0], LoadedCheck) else None
+    return {"scenario": _scenario(file, trace, best), "raised": as_line(settings or Settings())}
+
+
+def _least_raised(file: File, check: Check, trace: Trace) -> tuple[Check, Trace] | None:
+    """Return the instance with the lowest limits that follows most of a trace, and those steps."""
     best: tuple[Check, Trace] | None = None
     for raised in _with_higher_limits(file, check):
         followed = _followed(raised, trace)
@@ -54,6 +70,10 @@ def limited_scenario(file: File, check: Check, trace: Trace) -> Document | None:
             best = raised, followed
             if len(followed.steps) == len(trace.steps):
                 break
+    return best
+
+
+def _scenario(file: File, trace: Trace, best: tuple[Check, Trace] | None) -> Document | None:
     if best is None or (scenario := as_scenario(file, *best)) is None:
         return None
     name, text = scenario

@@ -21,12 +21,13 @@ from modelcheck.core.results.result import Status
 from modelcheck.core.results.runs.cells import Lane, Slot, merged_lanes, shown_lanes, step_name
 from modelcheck.core.results.runs.explained import ExplainedTrace
 from modelcheck.core.results.trace import Trace
+from modelcheck.explaining.diagnose.deciding_step import raised_for
 from modelcheck.explaining.diagnose.replay import Departure, Opened
 from modelcheck.explaining.runs.as_scenario import as_scenario
 from modelcheck.explaining.runs.guards import with_guard_values
 from modelcheck.explaining.runs.results import explain_result
 from modelcheck.explaining.runs.traces import explain_trace
-from modelcheck.frontends.browse.beyond_limits import limited_scenario, loop_key
+from modelcheck.frontends.browse.beyond_limits import limited_scenario, loop_key, recovery_keys
 from modelcheck.frontends.browse.departures import picture_of_departure
 from modelcheck.frontends.browse.diagram import diagram_document, shown_document
 from modelcheck.frontends.browse.disabled_steps import disabled_steps, why_no_step
@@ -100,11 +101,14 @@ def finding_document(
     result = explain_result(check, result)
     assert result.explanation is not None and result.explanation.trace is not None
     picture = picture_of_finding(check, result, only=only, field_names=True)
+    is_raised = bool(raised_for(check, result))
     check = evolve(check, model=result.model_of_trace(check.model))
     explained = result.explanation.trace
     document = run_document(file, check, explained, picture, only=only, next_steps=next_steps)
     if (beyond := loop_key(result)) is not None and result.trace is not None:
         document |= {"beyond": beyond, "scenario": limited_scenario(file, check, result.trace)}
+    elif is_raised and result.trace is not None:
+        document |= recovery_keys(file, check, result.trace)
     # The trace of a blocked goal may go on after the step from which the goal is out of reach.
     violated_at = result.steps if result.is_blocked else picture.last
     word = status_word(status, check, result)

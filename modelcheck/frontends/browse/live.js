@@ -90,7 +90,8 @@ onpopstate = () => {
 };
 
 const byHand = (until, more = []) => ({
-  ...(live.raised ?? live.settings), // a recovery run has higher limits, and a neighbour other sizes
+  ...live.settings,
+  ...(data.raised && { set: data.raised }),
   check: data.check,
   then: [...data.steps.slice(1, until + 1).map((step) => step.name), ...more].join("|"),
   start: live.start.map((choice) => choice.chosen).join("."),

@@ -44,7 +44,6 @@ from modelcheck.core.results.runs.cells import merged_lanes
 from modelcheck.core.results.selection import leading_run
 from modelcheck.core.results.trace import Trace
 from modelcheck.engines.reference.semantics import Semantics
-from modelcheck.explaining.diagnose.deciding_step import raised_for
 from modelcheck.explaining.diagnose.replay import Departure, open_run
 from modelcheck.explaining.runs.traces import explain_trace
 from modelcheck.frontends.browse.beyond_limits import limited_scenario, unlimited
@@ -409,8 +408,6 @@ def _found_page(
     else:
         document = neighbour_document(file, found, neighbour.title)
         live["settings"] = _keys(settings)  # further steps are taken in the neighbour
-    if higher := raised_for(check, result):
-        live["raised"] = _keys(settings | higher)
     live |= {"start": start, "variants": variants, "verdict": verdict_text(outcome, document)}
     began = () if outcome.began is None else ("--from", outcome.began.name)
     return document | _command(settings, live["file"], name, result.name, *began)
