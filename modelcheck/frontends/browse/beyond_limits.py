@@ -34,11 +34,14 @@ def loop_key(result: PropertyResult) -> str | None:
     return result.name if loop.highest is None else f"{result.name} {loop.highest}"
 
 
-def unlimited(check: Check, key: str) -> Check:
-    """Return a check with the model in which the run of a `loop_key` was found."""
+def unlimited(check: Check, key: str, steps: int) -> Check:
+    """Return a check with the model in which the run of a `loop_key` was found.
+
+    steps  the length of the run by hand. Its maps need further keys as it goes round the loop
+    """
     name, _, highest = key.partition(" ")
     model = model_of_loop(
-        check, name, int(highest) if re.fullmatch("[0-9]{1,4}", highest) else None
+        check, name, int(highest) + steps if re.fullmatch("[0-9]{1,4}", highest) else None
     )
     return evolve(check, model=evolve(model, shown=check.model.shown))
 

@@ -82,7 +82,7 @@ from modelcheck.report.checks.result_notes import VariantRun, objecting_run, var
 from modelcheck.report.trace.picture.build import drawn_picture_of
 from modelcheck.support.callbacks import do_nothing, never
 from modelcheck.support.diagnostics import Diagnostic, SpecError
-from modelcheck.support.stopping import OutOfTime
+from modelcheck.support.stopping import OutOfTime, is_time_up
 from modelcheck.support.text import command_line, prose
 
 POLLED = "stamp", "results"
@@ -325,7 +325,7 @@ class Website:
         if "then" not in parameters:
             return self._searched(version, check, settings, shown, wanted, live)
         if beyond := parameters.get("beyond"):
-            check = unlimited(check, beyond)
+            check = unlimited(check, beyond, len(parameters["then"].split("|")))
         stepper = ManualStepper(check.model)
         trace = _by_hand(stepper, parameters, live)
         live["start"] = _initial_choices(check.model, trace)
@@ -367,6 +367,8 @@ class Website:
             self._offer_more_time(live)
         try:
             if document := _found_page(version.file, outcome, settings, shown, wanted, live):
+                if is_time_up():  # it may lack its deciding step, or some notes
+                    self._offer_more_time(live)
                 return document
         except OutOfTime:
             self._offer_more_time(live)

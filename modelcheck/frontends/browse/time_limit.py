@@ -45,7 +45,7 @@ class TimeLimit:
     @property
     def longer(self) -> int:
         """The limit that a page offers once this one is used up."""
-        return round(max(_GROWTH * self.seconds, DEFAULT_SECONDS))
+        return round(_GROWTH * self.around_searches)
 
 
 def lacked_time(outcome: Outcome) -> bool:

@@ -40,6 +40,7 @@ from modelcheck.language.loading.file import File, LoadedCheck
 from modelcheck.language.loading.loader import load_file
 from modelcheck.language.loading.settings import as_line
 from modelcheck.report.reports import Report, ReportOptions
+from modelcheck.support.deadline import Deadline
 from modelcheck.support.diagnostics import Diagnostic, SpecError
 from modelcheck.support.lazy_attrs import define
 from modelcheck.support.limits import Limits
@@ -152,7 +153,9 @@ class Browsing:
         return None
 
     def _start_item(self) -> None:
-        interruption.start_item(self._time_limit.around_searches)
+        # In processor time, so that a busy machine does not cost a result its page.
+        deadline = Deadline().within_processor_time(self._time_limit.around_searches)
+        interruption.start_item(None, deadline)
 
     def _answer(self, site: Website, server: Server, route: str, query: str) -> str | None:
         stamp = site.answer("stamp", query) if route == "results" else None

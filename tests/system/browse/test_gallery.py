@@ -90,7 +90,6 @@ def test_the_selected_step_is_on_the_screen_of_a_phone(tab, stock):
     }"""
     tab.set_viewport_size({"width": 360, "height": 480})
     tab.set_content(page(data_of(website().answer("run", f"record={RECORD}")) | {"live": None}))
-    assert tab.eval_on_selector("#run .row.on", is_on_screen)
     for key in "End", "Home", "j":
         tab.evaluate("scrollTo(0, document.body.scrollHeight)")
         tab.keyboard.press(key)

@@ -98,7 +98,7 @@ def test_a_counterexample_to_induction_has_a_page_to_which_its_cell_leads(tmp_pa
     assert cells == {"initial states": "proved", "grant": "proved", "write": "broken"}
     assert row["cells"]["write"]["property"] == step["property"]
     assert step["title"].startswith("Granted is not preserved by write(")
-    assert step["is_assumed"] and not step["finding"]["message"]
+    assert step["kind"] == "induction" and not step["finding"]["message"]
     assert [line["line"] for line in step["finding"]["lines"]] == [18]
     (suggestion,) = step["suggestions"]
     assert overview["suggestions"] == [suggestion] and suggestion["text"].startswith("lemma ")
@@ -187,7 +187,7 @@ def test_a_page_that_is_left_gives_up_its_request(tab, tmp_path):
 def test_a_violated_proof_and_a_bounded_search_have_the_usual_trace(tmp_path):
     overview, trace, *_ = pages_of(tmp_path, VIOLATED)
     assert overview["table"]["groups"][0]["rows"][0]["run"] == trace["property"]
-    assert (trace["title"], trace["is_assumed"]) == ("Granted fails after 3 steps", False)
+    assert (trace["title"], trace["kind"]) == ("Granted fails after 3 steps", "run")
     (bounded,) = pages_of(tmp_path, VIOLATED, "--bounded", "3")
     assert bounded["title"] == trace["title"]
 

@@ -216,5 +216,4 @@ def test_a_page_has_the_warnings_and_leads_to_the_run_of_a_neighbour(tab, tmp_pa
         assert "it.model:" in tab.inner_text("#warnings")
         tab.keyboard.press("Escape")
         tab.click("#results .chip:has-text('two is undecided')")
-        tab.click("#variants button:text-is('With Guest = 3: Fits fails after 3 steps')")
-        tab.wait_for_selector("h1:has-text('fails after 3 steps')")
+        tab.wait_for_selector("h1:text-is('With Guest = 3: Fits fails after 3 steps')")

@@ -46,11 +46,10 @@ def test_a_run_beyond_a_limit_is_continued_by_hand(tab, tmp_path: Path):
         tab.goto(address)
         tab.keyboard.press("End")
         tab.click("#explore")
-        tab.click('button.offer[value="register"]')  # the loop's own next step
-        tab.click('button.offer[value="commit"]')
+        take(tab, "register", "commit")  # the loop's own next step, and another
         tab.wait_for_selector("#failure:has-text('without its limits')")
         tab.click("#undo")
-        tab.wait_for_selector("h1:text-is('1 step taken by hand')")
+        tab.wait_for_selector("h1:text-is('3 steps taken by hand')")
         take(tab, "fence", "register", "commit")
         assert tab.locator(".alert").count() == 0
 

@@ -102,7 +102,7 @@ def test_every_page_has_the_statuses_of_check(tab, tmp_path):
             assert tab.inner_text("header .badge") == status
             assert in_menu(tab) == expected
             assert ("holds" in tab.inner_text("h1")) == (status == "passed")
-            assert "`" not in tab.inner_text("#failure")
+            assert "`" not in tab.inner_text("#failure, #result")
         named = tab.locator("#results .chip").all_text_contents()
         assert named == ["bad fails", "open is undecided"]
 
@@ -196,6 +196,7 @@ def test_a_check_that_runs_unasked_gives_way_to_a_page_and_to_a_save(tab, tmp_pa
     with serving(tmp_path, model.name, "correct") as address:
         tab.goto(address)
         tab.wait_for_selector("#results:has-text('1 failed as expected, 1 still to run')")
+        tab.click("#explore")
         tab.click("button.offer >> nth=0")
         tab.wait_for_selector("#details h2:has-text('Step 1')")
         assert in_menu(tab)["huge"] == "waiting"

@@ -63,7 +63,7 @@ def test_ten_steps_take_one_key_each_and_no_scrolling(tab, root, query, width):
 
 
 def test_keys_choose_take_and_undo_steps(tab, root):
-    tab.goto(f"{root}run?file={PODS}")
+    tab.goto(f"{root}run?file={PODS}&then=")
     for key, step in ("ArrowUp", "roll(p1)"), ("ArrowDown", "roll(p2)"), ("ArrowDown", "roll(p2)"):
         tab.keyboard.press(key)
         assert focused_step(tab) == step
@@ -103,6 +103,8 @@ def test_the_fields_suggest_the_files_own_names_and_take_digits(tab, root):
     tab.keyboard.press("Enter")
     tab.wait_for_selector("#status:has-text('27 states')")
     assert tab.text_content("header .badge.good") == "passed"
+    tab.click("#explore")
+    tab.wait_for_selector("#count:has-text('3 enabled')")
     assert focused_step(tab) == "roll(p1)"
 
 

@@ -104,7 +104,7 @@ def test_every_command_names_a_restriction(command: str, text: str, restriction:
 def test_the_viewer_names_a_restriction(route: str, text: str, restriction: str) -> None:
     site = Website([Path(saved(text))], lambda check: plain_search(check, engine="reference"))
     data = json.loads(page_data(site.answer(route, "file=counter.model")))
-    assert restriction in (data["live"]["verdict"] if route == "run" else " ".join(data["notes"]))
+    assert restriction in (data["notes"] if route == "run" else " ".join(data["notes"]))
 
 
 @pytest.mark.slow
