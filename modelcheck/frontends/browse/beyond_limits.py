@@ -11,7 +11,7 @@ from attrs import evolve
 
 from modelcheck.checking.hangs.loops.find import model_of_loop
 from modelcheck.core.model.capacities import AMPLE
-from modelcheck.core.model.model import Check
+from modelcheck.core.model.model import Check, Invariant, StepProperty
 from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.outcome import PropertyResult
 from modelcheck.core.results.runs.cells import step_name
@@ -43,7 +43,16 @@ def unlimited(check: Check, key: str, steps: int) -> Check:
     model = model_of_loop(
         check, name, int(highest) + steps if re.fullmatch("[0-9]{1,4}", highest) else None
     )
-    return evolve(check, model=evolve(model, shown=check.model.shown))
+    return without_safety(evolve(check, model=evolve(model, shown=check.model.shown)))
+
+
+def without_safety(check: Check) -> Check:
+    """Leave out the invariants and step properties of a model without limits.
+
+    They still have the types of the limited model, and read ghosts that are no longer updated.
+    """
+    kept = (p for p in check.model.properties if not isinstance(p, Invariant | StepProperty))
+    return evolve(check, model=evolve(check.model, properties=tuple(kept)))
 
 
 def limited_scenario(file: File, check: Check, trace: Trace) -> Document | None:

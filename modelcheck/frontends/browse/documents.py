@@ -27,7 +27,12 @@ from modelcheck.explaining.runs.as_scenario import as_scenario
 from modelcheck.explaining.runs.guards import with_guard_values
 from modelcheck.explaining.runs.results import explain_result
 from modelcheck.explaining.runs.traces import explain_trace
-from modelcheck.frontends.browse.beyond_limits import limited_scenario, loop_key, recovery_keys
+from modelcheck.frontends.browse.beyond_limits import (
+    limited_scenario,
+    loop_key,
+    recovery_keys,
+    without_safety,
+)
 from modelcheck.frontends.browse.departures import picture_of_departure
 from modelcheck.frontends.browse.diagram import diagram_document, shown_document
 from modelcheck.frontends.browse.disabled_steps import disabled_steps, why_no_step
@@ -103,6 +108,8 @@ def finding_document(
     picture = picture_of_finding(check, result, only=only, field_names=True)
     is_raised = bool(raised_for(check, result))
     check = evolve(check, model=result.model_of_trace(check.model))
+    if result.endless_loop is not None:
+        check = without_safety(check)
     explained = result.explanation.trace
     document = run_document(file, check, explained, picture, only=only, next_steps=next_steps)
     if (beyond := loop_key(result)) is not None and result.trace is not None:

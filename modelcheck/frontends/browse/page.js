@@ -165,7 +165,7 @@ function whatFailed() {
     violated && !data.deciding && faults(),
     remarks.length && h("div", { id: "status" }, remarks.map(noteBlock)),
     alerts.map((text) => h("p.alert.bad", prose(text))),
-    data.status === "by hand" && h("p.remark.soft", NO_VERDICT),
+    data.status === "by hand" && !data.beyond && h("p.remark.soft", NO_VERDICT),
     data.warnings?.map((text) => h("p.remark.soft", prose(text))),
     h("button.plain.accent", { id: "all-notes", onclick: showAllNotes, hidden: true }),
     !hasAdvice() && variantButtons());

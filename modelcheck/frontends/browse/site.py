@@ -339,7 +339,9 @@ class Website:
             document["status"] = "by hand"
         if beyond:
             document |= {"beyond": beyond, "scenario": limited_scenario(file, check, trace)}
-            document["warnings"] = ["These steps are taken in the design without its limits."]
+            document["warnings"] = [
+                "These steps are taken in the design without its limits, and test no property."
+            ]
         if (scenario := document["scenario"]) is None:
             return document | _command(settings, live["file"], name)
         # No command line takes these steps, until their scenario is in the model.

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from contextlib import contextmanager
 from pathlib import Path
 from types import SimpleNamespace
 from urllib.parse import urlsplit
@@ -13,7 +12,6 @@ import pytest
 from modelcheck.frontends.browse import site
 from modelcheck.frontends.browse.server import Server
 from modelcheck.frontends.browse.time_limit import TimeLimit
-from modelcheck.frontends.commands.check_reporter import TerminalReporter
 from modelcheck.frontends.commands.interruption import interruption
 from modelcheck.frontends.running.runner import Runner
 from modelcheck.support import deadline, stopping
@@ -179,16 +177,16 @@ def test_a_result_stays_if_its_picture_runs_out_of_time_and_the_page_goes_on(tab
 
 @pytest.mark.nightly
 def test_a_search_that_runs_out_of_time_goes_on(tab, clock, browse, monkeypatch):
-    searching = TerminalReporter.searching
+    within = deadline.Deadline.within
 
-    @contextmanager
-    def late(*arguments):
-        with searching(*arguments) as control:
-            clock.now += 7
-            yield control
+    def used_up(self, seconds):
+        """Each limit of `--seconds` ends as soon as it has begun."""
+        derived = within(self, seconds)
+        clock.now += 7 if seconds == 7 else 0
+        return derived
 
     address, get = browse(LONG)
-    monkeypatch.setattr(TerminalReporter, "searching", late)
+    monkeypatch.setattr(deadline.Deadline, "within", used_up)
     open_in(tab, address, get)
     assert tab.inner_text("header .badge") == "undecided"
     assert "stopped by seconds: 7" in tab.inner_text("#result")
