@@ -168,11 +168,11 @@ function whatFailed() {
     data.status === "by hand" && !data.beyond && h("p.remark.soft", NO_VERDICT),
     data.warnings?.map((text) => h("p.remark.soft", prose(text))),
     h("button.plain.accent", { id: "all-notes", onclick: showAllNotes, hidden: true }),
-    !hasAdvice() && variantButtons());
+    !hasAdvice() && h("div", { id: "ways" }, variantButtons(), !data.deciding && whyStuckButton()));
 }
 
-/** Beside a deciding step, which is the next thing to read, other runs alone get no card. */
-const hasAdvice = () => Boolean(helpIn(messages().verdict).length || live?.more_seconds || (!data.deciding && (live?.variants?.length || isHang())));
+/** Buttons alone get no card, which would take height from the panel. */
+const hasAdvice = () => Boolean(helpIn(messages().verdict).length || live?.more_seconds);
 
 /** True for a run on whose last state the reader can ask why it does not go on to its goal. */
 const isHang = () => Boolean(data.offers && data.finding?.violated) && (data.property === "deadlock" || data.loop !== null || data.finding.blocked_at !== null);
@@ -184,11 +184,13 @@ function showDisabledSteps() {
   one("#disabled")?.scrollIntoView({ block: "start" });
 }
 
+const whyStuckButton = () => isHang() && h("button", { id: "why-stuck", onclick: showDisabledSteps }, "See which steps are disabled, and why");
+
 const adviceCard = () => nextStepCard(
   goOnButton(),
   variantButtons(),
   h("nav",
-    isHang() && h("button", { id: "why-stuck", onclick: showDisabledSteps }, "See which steps are disabled, and why"),
+    whyStuckButton(),
     live && data.status === "undecided" && !live.settings && h("button", { onclick: editSettings }, "Try other sizes and limits")),
   helpIn(messages().verdict).map(noteBlock));
 

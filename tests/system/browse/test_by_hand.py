@@ -132,6 +132,7 @@ def test_a_run_is_taken_undone_saved_and_pasted(tab, tmp_path):
     tab.context.grant_permissions(["clipboard-read", "clipboard-write"])
     with serving(tmp_path, model.name, "correct") as address:
         tab.goto(address)
+        tab.click("#explore")
         assert tab.is_disabled("#undo")
         tab.dblclick("button.offer >> nth=0", delay=150)
         tab.wait_for_selector("main[aria-busy=false] h1:text-is('1 step taken by hand')")
