@@ -69,6 +69,6 @@ def _property(outcome: Outcome, result: PropertyResult) -> Document:
         "kind": result.kind,
         "status": status,
         "phrase": phrase,
-        "about": prose(declared and declared.doc),
+        "about": prose(None if declared is None else declared.doc),
         "has_trace": result.trace is not None,
     }

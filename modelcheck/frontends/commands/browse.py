@@ -158,6 +158,8 @@ class Browsing:
         interruption.start_item(None, deadline)
 
     def _answer(self, site: Website, server: Server, route: str, query: str) -> str | None:
+        self._time_limit.choose(query)
+        self._start_item()
         stamp = site.answer("stamp", query) if route == "results" else None
 
         def is_needless() -> bool:
@@ -177,8 +179,6 @@ class Browsing:
         return "{}"  # a page that is still open asks again, unless Ctrl-C has ended the server
 
     def _page(self, site: Website, route: str, query: str) -> str | None:
-        self._time_limit.choose(query)
-        self._start_item()
         with self.out.guarded(f"page {route}?{query}"):
             return site.answer(route, query)
         text = "The request failed. See the terminal in which `modelcheck browse` is running."
