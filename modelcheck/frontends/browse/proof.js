@@ -56,7 +56,9 @@ function statesTable(id, isListed) {
       const written = step.values.find(([at]) => at === position);
       const old = written && index ? value : undefined;
       if (written) value = written[1];
-      return h(old === undefined ? "td" : "td.changed", valueText({ value, old, collection: variable.collection }));
+      // The old value stands beside it. Only in a set is the difference hard to see.
+      const { collection } = variable;
+      return h(old === undefined ? "td" : "td.changed", valueText({ value, old: collection === "set" ? old : undefined, collection }));
     }));
   };
   return h("div.scrolls", { id },
