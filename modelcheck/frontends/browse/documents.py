@@ -22,13 +22,19 @@ from modelcheck.core.results.runs.cells import Lane, Slot, merged_lanes, shown_l
 from modelcheck.core.results.runs.explained import ExplainedTrace
 from modelcheck.core.results.story import story_of
 from modelcheck.core.results.trace import Trace
+from modelcheck.explaining.diagnose.deciding_step import raised_for
 from modelcheck.explaining.diagnose.holding_check import holding_check
 from modelcheck.explaining.diagnose.replay import Departure, Opened
 from modelcheck.explaining.runs.as_scenario import as_scenario
 from modelcheck.explaining.runs.guards import with_guard_values
 from modelcheck.explaining.runs.results import explain_result
 from modelcheck.explaining.runs.traces import explain_trace
-from modelcheck.frontends.browse.beyond_limits import limited_scenario, loop_key
+from modelcheck.frontends.browse.beyond_limits import (
+    limited_scenario,
+    loop_key,
+    recovery_keys,
+    without_safety,
+)
 from modelcheck.frontends.browse.departures import picture_of_departure
 from modelcheck.frontends.browse.diagram import diagram_document, shown_document
 from modelcheck.frontends.browse.disabled_steps import disabled_steps, why_no_step
@@ -44,7 +50,7 @@ from modelcheck.report.checks.finding_picture import picture_of_finding
 from modelcheck.report.checks.replay import record_notes
 from modelcheck.report.checks.result_notes import result_notes
 from modelcheck.report.checks.search_notes import search_notes
-from modelcheck.report.checks.summary import result_text
+from modelcheck.report.checks.summary import result_text, with_budgets
 from modelcheck.report.reports import Report
 from modelcheck.report.trace.picture.data import Picture
 from modelcheck.report.trace.picture.svg import svg
@@ -102,12 +108,17 @@ def finding_document(
     result = explain_result(check, result)
     assert result.explanation is not None and result.explanation.trace is not None
     picture = picture_of_finding(check, result, only=only, field_names=True)
+    is_raised = bool(raised_for(check, result))
     check = evolve(check, model=result.model_of_trace(check.model))
+    if result.endless_loop is not None:
+        check = without_safety(check)
     check = evolve(check, doc=story_of(check, result.name))
     explained = result.explanation.trace
     document = run_document(file, check, explained, picture, only=only, next_steps=next_steps)
     if (beyond := loop_key(result)) is not None and result.trace is not None:
         document |= {"beyond": beyond, "scenario": limited_scenario(file, check, result.trace)}
+    elif is_raised and result.trace is not None:
+        document |= recovery_keys(file, check, result.trace)
     # The trace of a blocked goal may go on after the step from which the goal is out of reach.
     violated_at = result.steps if result.is_blocked else picture.last
     word = status_word(status, check, result)
@@ -132,23 +143,24 @@ def found_document(
     if run.cause is not None:
         document["title"] += " with no fault"
     given = 0 if outcome.began is None else outcome.began.steps
-    return document | {"warnings": search_notes(outcome, run), "given": given}
+    settings = str(with_budgets(run.outcome))
+    return document | {"warnings": search_notes(outcome, run), "given": given, "settings": settings}
+
+
+def neighbour_document(file: File, run: FoundRun, title: str) -> Document:
+    """Build the page data of the run of a neighbour, which leaves its check undecided."""
+    document = finding_document(file, run.outcome.check, run.result, next_steps=True)
+    settings = str(with_budgets(run.outcome))
+    return document | {"title": title, "status": "undecided", "settings": settings}
 
 
 def verdict_text(outcome: Outcome, run: Document | None = None) -> str:
     """Return the result of a check with its notes, apart from what the page of this run says."""
-    shown = [] if run is None else [*run["warnings"], *run["finding"]["notes"]]
+    shown = [] if run is None else [*run.get("warnings", ()), *run["finding"]["notes"]]
     notes = [note for note in result_notes(outcome) if note.removeprefix("note: ") not in shown]
-    repeats_title = run is not None and bool(outcome)
-    return "\n".join(notes if repeats_title else [result_text(outcome), *notes])
-
-
-def headline(outcome: Outcome) -> str:
-    """Return the title of a check's page that shows no run of it."""
-    # The verdict is about all runs. It must not contradict the status, as that of scenarios would.
-    is_plain = outcome and outcome.verdict in ("holds", "sampled")
-    word = outcome.verdict if is_plain else outcome_word(outcome)
-    return f"{outcome.check.name}: {word}"
+    result = result_text(outcome)
+    repeats_title = run is not None and (bool(outcome) or result == run["title"])
+    return "\n".join(notes if repeats_title else [result, *notes])
 
 
 def diagnostic_documents(diagnostics: Iterable[Diagnostic]) -> list[Document]:
@@ -234,6 +246,8 @@ def run_document(
         "deciding": picture.deciding and asdict(picture.deciding),
         "removed": [_removed(rule) for rule in sorted(check.removed, key=lambda r: r.span.start)],
         "loop": picture.loop,
+        # Beyond a limit, the steps of a loop repeat with higher numbers, and its states do not.
+        "returns": picture.loop is not None and shown.states[picture.loop] == shown.states[-1],
         "diagram": diagram_document(picture),
         "shown": shown_document(explained, picture),
         "remarks": picture.remarks(),
