@@ -31,7 +31,7 @@ from modelcheck.pipelines.proofs.result import PipelineProofResult
 from modelcheck.report.checks.finding_picture import picture_of_finding
 from modelcheck.report.proofs import counterexamples, rank
 from modelcheck.report.proofs.open_queries import help_text, line_span
-from modelcheck.report.proofs.text import step_text, suggestion_intro
+from modelcheck.report.proofs.text import step_text, suggestion_intro, verdict_words
 from modelcheck.report.reports import Report, ReportOptions
 from modelcheck.report.trace.picture.build import drawn_picture_of
 from modelcheck.report.trace.picture.data import Finding, Picture
