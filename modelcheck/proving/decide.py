@@ -111,12 +111,12 @@ from collections.abc import Callable, Iterable
 
 from attrs import evolve
 
-from modelcheck.core.analysis.fingerprint import digest
 from modelcheck.core.model.proof import Proof
 from modelcheck.core.model.settings import Settings, SettingsLike, as_names
 from modelcheck.core.results.proof import Interrupted, ProofResult, ProofResults, ProofVerdict
 from modelcheck.core.results.proof_stop import LateStage, ProofStop
 from modelcheck.engines.proving.prove import prove
+from modelcheck.engines.proving.self_check import claims_digest
 from modelcheck.engines.solver.main_context import holding_main_context
 from modelcheck.engines.solver.options import ProofOptions
 from modelcheck.language.loading.file import File
@@ -248,4 +248,4 @@ def _decide_one(
 def _key_of_checks(file: File, proof: Proof, settings: Settings) -> list[str]:
     """Return all that 11 and 12 depend on. Comments count, since one may accept a gap."""
     texts = (source.text for source in file.resolved.sources)
-    return ["checks", proof.name, str(settings), digest((proof.model, proof.steps)), *texts]
+    return ["checks", proof.name, str(settings), claims_digest(proof), *texts]

@@ -61,7 +61,7 @@ def self_check(
     memory = options.memory or Memory()
     subject = lemmas_key = None
     if memory.is_kept:  # no other can meet this proof again
-        subject = "self-check", _subject(proof)
+        subject = "self-check", claims_digest(proof)
         lemmas_key = *subject, digest((proof.steps, tuple(built_in)))
         if memory.recall(lemmas_key):
             return
@@ -88,7 +88,7 @@ def self_check(
         memory.keep(lemmas_key, content=True)
 
 
-def _subject(proof: Proof) -> str:
+def claims_digest(proof: Proof) -> str:
     """Return a digest of what a proof claims, apart from its lemmas."""
     claims = (proof.model.property(name) for name in _claim_names(proof))
     goals = tuple(claim for claim in claims if not is_lemma(claim))
