@@ -19,6 +19,7 @@ from modelcheck.core.results.proof import (
     StepResult,
 )
 from modelcheck.core.results.proof_runs import as_property_result, run_of
+from modelcheck.core.results.proof_stop import Cutoff
 from modelcheck.core.results.query_subject import InductiveStep, InitialValue, RankCondition
 from modelcheck.core.results.result import Status
 from modelcheck.explaining.runs.proofs import explain_proof
@@ -92,7 +93,7 @@ def _documents(
         "property": "",
         "status": report_status(report),
         "about": prose(result.proof.doc),
-        "is_unknown": result.verdict is ProofVerdict.UNKNOWN,
+        "lacked_time": _lacked_time(result),
         "line": report.line,
         "details": report.details,
         "table": table,
@@ -173,6 +174,16 @@ def _picture(
         notes = [*filter(None, [finding.message]), *notes]
         finding = evolve(finding, title=counterexamples.step_headline(found), message="")
     return evolve(picture, finding=evolve(finding, notes=(*finding.notes, *notes)))
+
+
+def _lacked_time(result: ProofResult) -> bool:
+    """Return true if a proof without a verdict may get one with more time."""
+    is_stopped = result.stopped is not None and result.stopped.cause is Cutoff.TIME_UP
+    # The search for lemmas ends before the limit, and leaves time for its report.
+    has_inferred = any(
+        step.proof_step.method == "inference" and not step.is_proved for step in result.steps
+    )
+    return result.verdict is ProofVerdict.UNKNOWN and (is_stopped or has_inferred)
 
 
 def _table(result: ProofResult, found: Sequence[Counterexample]) -> Document:

@@ -44,6 +44,7 @@ from modelcheck.core.results.runs.cells import merged_lanes
 from modelcheck.core.results.selection import leading_run
 from modelcheck.core.results.trace import Trace
 from modelcheck.engines.reference.semantics import Semantics
+from modelcheck.explaining.diagnose.holding_check import restoring_checks
 from modelcheck.explaining.diagnose.replay import Departure, open_run
 from modelcheck.explaining.runs.traces import explain_trace
 from modelcheck.frontends.browse.beyond_limits import limited_scenario, unlimited
@@ -290,7 +291,7 @@ class Website:
         live["has_settings"] = bool(settings)
         pages = self._verdicts.proof(live["file"], version, name, settings).pages
         live["traces"] = [(document["property"], document["title"]) for document in pages]
-        if pages[0]["is_unknown"]:
+        if pages[0]["lacked_time"]:
             self._offer_more_time(live)
         wanted = parameters.get("property")
         found = next((document for document in pages if document["property"] == wanted), pages[0])
@@ -313,7 +314,7 @@ class Website:
         check: Check = file.instance(name, settings, shown=shown)
         wanted = parameters.get("property")
         live["has_settings"] = bool(settings)
-        live["restoring"] = _restoring_checks(file, check)
+        live["restoring"] = restoring_checks(file, check)
         if recorded is not None and "then" not in parameters:
             live["traces"] = [(run.name, run.text) for run in recorded.runs]
             run = next((run for run in recorded.runs if run.name == wanted), recorded.runs[0])
@@ -467,24 +468,6 @@ def _chosen_run(
         live["traces"].insert(0, ("", neighbour.title))
         live["trace"] = wanted if wanted in runs else ""
     return runs.get(wanted or "", leading)
-
-
-def _restoring_checks(file: File, check: Check) -> dict[str, str]:
-    """Name, for each rule that a check removes, a check that has it and removes no further one.
-
-    The check's own lineage comes first, since it has the same sizes.
-    """
-    by_name = {other.name: other for other in file.checks}
-    lineage = [check.name]
-    while (parent := by_name[lineage[-1]].like) in by_name and parent not in lineage:
-        lineage.append(parent)
-    removed = {rule.name for rule in check.removed}
-    restoring: dict[str, str] = {}
-    for name in (*lineage, *by_name):
-        lacks = {rule for rule, is_kept in by_name[name].settings.rules.items() if not is_kept}
-        if lacks < removed:
-            restoring = dict.fromkeys(removed - lacks, name) | restoring
-    return restoring
 
 
 def _first_to_show(file: File) -> str | None:

@@ -248,6 +248,8 @@ def written_entries(path: Path) -> list[Document]:
 def write_report(path: Path, title: str, entries: Iterable[Document]) -> None:
     """Write a report as one file or into a folder, as the path says. Raises OSError."""
     if names_a_page(path):
+        if path.is_file() and path.stat().st_size:
+            _unbundled(path)  # this refuses a file of the user's
         write_named(path, page(_bundled(title, entries)))
     else:
         _write_folder(path, title, entries)

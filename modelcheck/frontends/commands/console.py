@@ -233,8 +233,6 @@ class Console:
         entries += (static_report.note_entry(event.note) for event in self.ledger.noted())
         entries += starmap(static_report.skipped_entry, self.ledger.skipped().items())
         with rejecting_unwritable(path):
-            if self.appends_html:  # a page that is no report is not replaced by that error either
-                static_report.written_entries(path)
             static_report.write_report(path, "modelcheck report", entries)
 
     def _repeated(self, reports: Iterable[Report]) -> list[Report]:

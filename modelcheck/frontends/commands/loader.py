@@ -22,6 +22,7 @@ from modelcheck.language.loading import shipped
 from modelcheck.language.loading.file import File, unknown_check
 from modelcheck.language.loading.loader import load_file
 from modelcheck.pipelines.proofs.usage_errors import unknown_proof
+from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.effort import charged_to
 from modelcheck.support.lazy_attrs import define, frozen
 from modelcheck.support.source import Span, real_path
@@ -159,7 +160,7 @@ class Loader:
     ) -> list[tuple[AnyFile, list[str]]]:
         files = [file for file, _ in selected if isinstance(file, File)]
         optional = files if self.before_prove else [file for file in files if file in self.inside]
-        to_prove = [file.path for file in optional if file.proofs and not file.checks]
+        to_prove = [file.path for file in optional if _has_only_proofs(file)]
         libraries = [f.path for f in files if f in self.inside and not _has_own_checks(f)]
         kept = [pair for pair in selected if pair[0].path not in (*to_prove, *libraries)]
         if not kept and not (self.before_prove and to_prove):
@@ -230,6 +231,14 @@ class Loader:
         self._in_order.append(file)
         if isinstance(file, File):
             self.files.append(file)
+
+
+def _has_only_proofs(file: File) -> bool:
+    """Return false if the proof file has an error, which is reported where that is loaded."""
+    try:
+        return not file.checks and bool(file.proofs)
+    except SpecError:
+        return False
 
 
 def _has_own_checks(file: File) -> bool:

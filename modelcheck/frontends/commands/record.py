@@ -147,7 +147,9 @@ class Recording:
         """
         with self.out.guarded(f"index of {self.into.as_posix()}"):
             found = [(self._page_of(path), record) for path, record in known(self.into)]
-            if found or (self.into / INDEX).exists():
+            # A record that cannot be read now, as during a merge, is no reason to empty it.
+            is_empty = (self.into / INDEX).exists() and not any(self.into.rglob("*.json"))
+            if found or is_empty:
                 self._write(self.into, {INDEX: markdown.index(found)})
 
     def _page_of(self, record: Path) -> str:

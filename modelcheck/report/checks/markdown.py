@@ -34,7 +34,7 @@ def pages(
 
     title   the heading; by default the names of the file and the check
     folder  where the record is, for the commands that open it
-    holding  a check of the file that shows the design without the failure
+    holding  a check of the file that is expected to hold
     """
     made = dict[str, str]()
     record = f"{check.name}.json"

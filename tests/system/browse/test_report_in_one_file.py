@@ -30,8 +30,8 @@ def test_a_second_command_replaces_the_file_or_adds_to_it(here):
 def test_no_other_file_is_added_to_or_replaced(here):
     for name in "mine.html", "mine.txt":
         Path(name).write_text("mine")
-    ran = check("--html", "mine.html", "--append-html")
-    assert ran.code == 2 and "it is not a report of modelcheck" in ran.out
+    for ran in check("--html", "mine.html"), check("--html", "mine.html", "--append-html"):
+        assert ran.code == 2 and "it is not a report of modelcheck" in ran.out
     assert "is a file" in str(check("--html", "mine.txt").usage_error)
     assert "the same file" in str(check("--html", "a.html", "--junit", "a.html").usage_error)
     assert Path("mine.html").read_text() == Path("mine.txt").read_text() == "mine"

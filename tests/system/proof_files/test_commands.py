@@ -29,6 +29,12 @@ def test_the_proof_runs_once(arguments: list[str]) -> None:
     assert proofs_run(*arguments) == [(PROOF, "AnySize", "proved")]
 
 
+def test_an_error_in_a_proof_file_keeps_no_check_of_the_directory_from_running() -> None:
+    append(PROOF, "lemma Typo\n  nothing > 0\n")
+    ran = run("check", ".", "-j", "1")
+    assert ran.code == 2 and "PASS  small" in ran.out
+
+
 def test_a_copy_of_the_proof_file_runs_its_own_proof() -> None:
     false = "lemma Wrong\n  past.takes < 0\n"
     false += "proof Other\n  for any Client, LAST\n  Wrong by induction\n"
