@@ -144,6 +144,8 @@ def found_document(
         document["title"] += " with no fault"
     given = 0 if outcome.began is None else outcome.began.steps
     settings = str(with_budgets(run.outcome))
+    if raised := raised_for(check, run.result):
+        settings += f"; to test recovery, this run has {raised}"
     return document | {"warnings": search_notes(outcome, run), "given": given, "settings": settings}
 
 

@@ -198,6 +198,7 @@ def test_a_recovery_run_beyond_the_limits_has_its_cause_and_goes_on(here, monkey
     keys = {"file": model.name, "check": "bug"}
     page = data_of(site.answer("run", urlencode(keys)))
     assert page["deciding"]["headline"] == "A step is missing without `finishes` (it.model:12)."
+    assert "to test recovery, this run has" in page["settings"]
     steps = "|".join(step["name"] for step in page["steps"][1:])
     by_hand = data_of(site.answer("run", urlencode(keys | {"set": page["raised"], "then": steps})))
     assert by_hand["title"] == "3 steps taken by hand"
