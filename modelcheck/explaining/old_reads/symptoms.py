@@ -24,6 +24,8 @@ from modelcheck.core.model.visit import rebuilt, walk
 from modelcheck.core.results.after_error import unexpected_errors
 from modelcheck.core.results.notes import note
 from modelcheck.core.results.outcome import Outcome, violated_in
+from modelcheck.core.results.selection import unexpected_violations
+from modelcheck.engines.reference.replay import replay
 from modelcheck.engines.reference.semantics import Semantics
 from modelcheck.explaining.lint.random_runs import in_a_random_run
 from modelcheck.explaining.old_reads.new_values import (
@@ -42,6 +44,7 @@ from modelcheck.support.text import listed
 
 _MOST_STATES = 1_000_000  # of each search
 _PROCESSOR_SECONDS = 10.0  # of all searches for one check, or for one file
+_SHOWN_BY_THEIR_RUNS = ("invariant", "step", "liveness")
 
 
 def behind_failure(
@@ -59,14 +62,30 @@ def behind_failure(
             break
         with suppress(NoExpression, SpecError):
             changed = _reading_new_values(check, reads)
-            if decide(changed, options, deadline=deadline).as_expected:
+            if _has_same_failure(changed.model, failed):
+                continue
+            variant = decide(changed, options, deadline=deadline)
+            # With the new value, a design may pass only because it no longer does its work.
+            if variant.as_expected and _enabled(failed) <= _enabled(variant):
                 return (note("read-below-write", _passes_with(reads)),)
     return ()
 
 
+def _has_same_failure(changed: Model, failed: Outcome) -> bool:
+    """Return true if an unexpected run is also one of the changed model, which spares a search."""
+    # The run to a deadlock or to an error stays a run if only the step after it changes.
+    runs = (r.trace for r in unexpected_violations(failed) if r.kind in _SHOWN_BY_THEIR_RUNS)
+    return any(trace is not None and replay(changed, trace) is None for trace in runs)
+
+
+def _enabled(outcome: Outcome) -> set[str]:
+    return {name for name, count in outcome.stats.enabled if count}
+
+
 def _passes_with(reads: Sequence[OldRead]) -> str:
-    lines = listed(str(read.line.line) for read in reads)
-    subject = f"line {lines} reads" if len(reads) == 1 else f"lines {lines} read"
+    numbers = dict.fromkeys(str(read.line.line) for read in reads)
+    lines = listed(numbers)
+    subject = f"line {lines} reads" if len(numbers) == 1 else f"lines {lines} read"
     return (
         f"{subject} `{reads[0].variable}` from before the write in line {reads[0].written.line}; "
         "with the new value, this check passes (`modelcheck explain read-below-write`)"
@@ -74,16 +93,22 @@ def _passes_with(reads: Sequence[OldRead]) -> str:
 
 
 def _groups(reads: Iterable[OldRead]) -> Iterator[Sequence[OldRead]]:
-    """Yield each read alone, and then those of one write together: a slip is often repeated."""
+    """Yield each read alone, and then those of one write together.
+
+    A slip is often repeated, and one in a template is in each of its instances.
+    """
     by_write = defaultdict[object, list[OldRead]](list)
     for read in reads:
-        by_write[read.variable, read.written].append(read)
+        by_write[read.written].append(read)
         yield [read]
     yield from (group for group in by_write.values() if len(group) > 1)
 
 
 def _reading_new_values(check: Check, reads: Sequence[OldRead]) -> Check:
-    return check.with_model(partial(with_new_values, reads=reads))
+    for variable in dict.fromkeys(read.variable for read in reads):
+        own = [read for read in reads if read.variable == variable]
+        check = check.with_model(partial(with_new_values, reads=own))
+    return check
 
 
 # --- code that never runs ------------------------------------------------------------
@@ -104,13 +129,13 @@ def behind_dead_code(
     deadline = variants.deadline.within_processor_time(_PROCESSOR_SECONDS)
     variants = evolve(variants.within(_MOST_STATES), deadline=deadline).with_options(traced=())
     disabled = [str(warning.subject) for warning in found if warning.id == "always-disabled"]
-    warnings = []
+    warnings: dict[Span, Diagnostic] = {}  # one for all instances of a template
     for read, warning in file.old_reads.items():
         with suppress(NoExpression, SpecError, OutOfTime):
             symptom = _constant_condition(read, checks, variants)
             if symptom := symptom or _disabled_action(read, disabled, checks, variants):
-                warnings.append(evolve(warning, notes=(symptom,)))
-    return warnings
+                warnings.setdefault(read.line, evolve(warning, notes=(symptom,)))
+    return list(warnings.values())
 
 
 def _constant_condition(read: OldRead, checks: Sequence[Check], variants: Variants) -> str | None:

@@ -194,3 +194,55 @@ def test_some_writes_have_no_variant(write: str) -> None:
 def test_only_a_vote_that_is_not_counted_needs_no_symptom(test: str, warns: bool) -> None:
     file = load(STEP.replace("BODY", f"  a.peers += b\n  if {test}\n    out.seen := 0"))
     assert any(warning.id == "read-below-write" for warning in file.warnings) is warns
+
+
+KEEPS_THE_PREVIOUS = """\
+protocol Prev
+state
+  s
+    cur: 0..3 = 0
+    prev: 0..3 = 0
+    commit: 0..3 = 0
+action advance
+  when s.cur < 3
+  s.cur += 1
+  s.prev := s.cur
+action commit
+  when s.prev < s.cur
+  s.commit := s.cur
+stops when true
+invariant Small
+  s.commit < 2
+check c
+  expect holds
+"""
+
+TWO_INSTANCES = """\
+protocol Use
+template Counter(MAX: 1..2)
+  state
+    c
+      last: 0..2 = 0
+      token: 0..2 = 0
+  action grant
+    when c.last < 2
+    c.last += 1
+    c.token := c.last
+  invariant Current
+    c.token == c.last
+use Counter(MAX = 1) as zero
+use Counter(MAX = 2) as one
+stops when true
+check k
+  expect holds
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("text", "is_slip"), [(KEEPS_THE_PREVIOUS, False), (TWO_INSTANCES, True)], ids=["meant", "slip"]
+)
+def test_a_read_is_blamed_if_the_design_works_with_the_new_value(here, text, is_slip):
+    Path("it.model").write_text(text, "utf-8")
+    ran = run("check", "it.model", "-j", "1")
+    assert ran.code == 1 and ("with the new value" in " ".join(ran.out.split())) == is_slip

@@ -246,15 +246,16 @@ class _SequentialChecker:
                     return
                 if self.warns and access.kind is Kind.RESET and write.kind is not Kind.RESET:
                     self._warn_of_surviving_write(write, at, line)
-        if old_read and not self._has_warned_of(line):
+        if old_read and not self._has_warned_of(line, old_read[0].variable.full_name):
             self._warn_of_read(*old_read, line, code)
 
-    def _has_warned_of(self, line: Span) -> bool:
-        """A line of a template is checked for each of its instances, but needs one warning."""
+    def _has_warned_of(self, line: Span, variable: str) -> bool:
+        """A line of a template needs one warning, or else an `OldRead` for each instance."""
         earlier = (
-            diagnostic.primary
-            for diagnostic in self.collector.found
-            if diagnostic.id == "read-below-write"
+            found.primary
+            for found in self.collector.found
+            if found.id == "read-below-write"
+            if not isinstance(found.subject, OldRead) or found.subject.variable == variable
         )
         return Label(one_line(line)) in earlier
 
