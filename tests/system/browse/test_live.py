@@ -14,6 +14,8 @@ import pytest
 from tests.protocols import catalog
 from tests.system.leader import LEADER
 
+from .serving import serving
+
 pytestmark = pytest.mark.xdist_group("live")
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -142,15 +144,16 @@ def test_the_page_follows_its_file_after_a_cancelled_navigation(tab, address, mo
 
 
 @pytest.mark.nightly
-def test_the_first_page_leads_to_every_protocol_and_to_its_matrix(tab, address):
-    tab.goto(address.partition("run?")[0])
-    assert tab.locator("article").count() == 1 + len(catalog.FILES)
-    tab.fill("input", "registers/clocks combinations")
-    # The page waits for the searches of all cells, so only the test's own timeout limits it.
-    tab.click("a:text-is('matrix'):visible", timeout=0)
-    tab.click('[value="OddAndEven"]')
-    tab.click("text=Explore this trace")
-    tab.wait_for_selector("#failure:has-text('Causal fails after 2 steps')")
+def test_the_first_page_leads_to_every_protocol_and_to_its_matrix(tab, tmp_path):
+    with serving(tmp_path) as address:
+        tab.goto(address)
+        assert tab.locator("article").count() == len(catalog.FILES)
+        tab.fill("input", "registers/clocks combinations")
+        # The page waits for the searches of all cells, so only the test's own timeout limits it.
+        tab.click("a:text-is('matrix'):visible", timeout=0)
+        tab.click('[value="OddAndEven"]')
+        tab.click("text=Explore this trace")
+        tab.wait_for_selector("#failure:has-text('Causal fails after 2 steps')")
 
 
 @pytest.mark.nightly
@@ -167,7 +170,7 @@ def test_a_record_is_opened_continued_by_hand_and_searched_again(tab):
             tab.click("button.offer:has-text('crash(n1)')")
             tab.wait_for_selector("#details h2:has-text('crash(n1)')")
             tab.select_option("header select[title=Check]", "fenced")
-            tab.wait_for_selector("h1:has-text('fenced: holds')")
+            tab.wait_for_selector("h1:has-text('fenced: sampled')")
             tab.select_option("header select[title=Traces]", "TwoLeaders")
             tab.wait_for_selector("header .badge:text-is('witness')")
         finally:

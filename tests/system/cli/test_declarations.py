@@ -56,7 +56,8 @@ def received(*own_options: str) -> tuple[dict[str, Any], dict[str, int]]:
 def test_a_field_of_the_same_name_does_not_capture_an_option() -> None:
     """Otherwise the field `seed`, meant for `check`, would take `--seed` from `simulate`."""
     fields = {name for kind in (Limits, SearchOptions, CheckOptions) for name in fields_dict(kind)}
-    names = (fields | GROUP_FIELDS) - {"junit", "sarif", "markdown"}  # these must be paths
+    paths = {"junit", "sarif", "markdown", "html_report"}
+    names = (fields | GROUP_FIELDS) - paths
     defaults, _ = received()
     options, own = received(*sorted(names))
     assert own == dict.fromkeys(names, 7)

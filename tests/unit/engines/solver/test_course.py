@@ -84,7 +84,7 @@ def test_a_violation_in_a_larger_instance_follows_the_counterexample() -> None:
     Path("late.model").write_text(LATE, "utf-8")
     code, shown = prove("late.model")
     before, after = shown.split("have changed the result")
-    assert code == 1 and "\nFAIL  " in before and "not inductive" in before
+    assert code == 1 and before.startswith("FAIL  ") and "not inductive" in before
     assert "violated[invariant]: Quiet, after step 5" in after
 
 

@@ -328,7 +328,7 @@ def test_the_report_of_the_action_is_red_if_only_a_proof_fails():
     results = [pair for pair in statuses(report) if pair[1] != "warning"]
     assert results == [("Any", "failed"), ("small", "passed")]
     links = dict(data_of(report / "index.html")["entries"][0]["links"])
-    assert data_of(report / links["Closed is not preserved by unlock"])["kind"] == "run"
+    assert data_of(report / links["Closed is not preserved by unlock"])["kind"] == "induction"
 
 
 @pytest.mark.slow

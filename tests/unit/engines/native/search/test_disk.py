@@ -195,7 +195,7 @@ def test_a_real_budget_is_kept_and_the_command_says_where_the_file_is(tmp_path: 
 
 def test_liveness_and_always_possible_are_undecided() -> None:
     claims = "liveness Ends\n  eventually s.y == 30\nalways possible Top\n  s.y == 30"
-    outcome = cramped(grid(claims))
+    outcome = cramped(grid(f"{claims}\ninvariant Inside\n  s.x <= 30"))
     assert outcome.complete and outcome.stats.distinct == STATES and outcome.as_expected is None
     for name in ("Ends", "Top"):
         assert outcome[name].verdict is Verdict.UNDECIDED
