@@ -54,8 +54,11 @@ def test_every_bug_of_the_zoo_is_shown() -> None:
 
 
 def test_each_page_names_a_check_that_holds() -> None:
-    pages = (each.record.with_suffix(".md") for each in exhibits())
-    assert [page for page in pages if "is expected to hold" not in page.read_text("utf-8")] == []
+    for each in exhibits():
+        if "is expected to hold" not in each.record.with_suffix(".md").read_text("utf-8"):
+            # Its own check holds, so the record shows no failure.
+            runs = parse_record(each.record.read_text("utf-8")).runs
+            assert all(run.is_witness for run in runs), f"{each.file} {each.check}"
 
 
 def test_the_story_of_several_counterexamples_names_the_one_at_which_its_record_opens() -> None:

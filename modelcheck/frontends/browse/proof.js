@@ -24,7 +24,7 @@ function lemmaTable({ columns, groups, without_column }) {
     h("div.scrolls", h("table.matrix", { id: "lemmas" },
       h("thead", h("tr", h("td"), columns.map((column) => h("th", { scope: "col" }, column)))),
       groups.map(group))),
-    h("p.remark.soft", "A cell says whether the action preserves the line, if all goals and lemmas hold before it. "
+    h("p.remark.soft", "A cell says whether the action preserves the line, if the goals and lemmas up to its proof line hold before it. "
       + "A dash means that the solver was not asked, as when the action cannot change the line."),
     without_column.length && h("p.remark.soft", { id: "unasked" },
       prose(`An action with only dashes has no column: ${without_column.map((name) => `\`${name}\``).join(", ")}.`)),

@@ -114,7 +114,9 @@ def _below_trace(
 def assumed_notes(counterexample: Counterexample) -> list[str]:
     """Say what is known about the state in which a counterexample to induction starts."""
     is_rank = counterexample.failed_condition is not None
-    satisfied = "the lemmas of this line" if is_rank else "all goals and lemmas"
+    satisfied = (
+        "the lemmas of this line" if is_rank else "the goals and lemmas up to its proof line"
+    )
     return [f"the assumed state satisfies {satisfied}", _REACH[counterexample.reach]]
 
 
