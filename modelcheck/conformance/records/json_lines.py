@@ -14,6 +14,7 @@ from contextlib import nullcontext, suppress
 from typing import IO, Any, NamedTuple
 
 from modelcheck.conformance.records.errors import BadValue
+from modelcheck.support.decoding import text_of
 from modelcheck.support.diagnostics import Diagnostic, Label, SpecError
 from modelcheck.support.source import Source, Span
 from modelcheck.support.stopping import poll
@@ -189,14 +190,12 @@ class JsonLines:
         self, raw: bytes, number: int, offset: int, decode: Callable[[str, int], tuple[Any, int]]
     ) -> JsonLine:
         if len(raw) > LONGEST_LINE:
-            start = raw[:60].decode("utf-8", "replace")
+            start = text_of(raw[:60], "replace")
             raise self._invalid(f"the line is longer than {LONGEST_LINE:,} bytes", number, start, 0)
         try:
-            text = raw.decode("utf-8").rstrip(_BLANK)
+            text = text_of(raw).rstrip(_BLANK)
         except UnicodeDecodeError as error:
-            raise self._not_utf8(raw, number, error.start) from None
-        if offset == 0:
-            text = text.removeprefix("\ufeff")
+            raise self._not_utf8(error.object, number, error.start) from None
         try:
             data, end = decode(text, len(text) - len(text.lstrip(_BLANK)))
         except RepeatedKey as error:

@@ -10,12 +10,13 @@ from pathlib import Path
 
 from modelcheck.language.loading import import_paths, loader, shipped
 from modelcheck.language.loading.file import File, saved_after
+from modelcheck.support.decoding import text_of
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.lazy_attrs import frozen
 from modelcheck.support.source import real_path
 
-_EXTENDS = re.compile(rb'^extends *"', re.MULTILINE)
-_PROOF_IMPORT = re.compile(rb'^proof +import *"([^"\n]*)"', re.MULTILINE)
+_EXTENDS = re.compile(r'^extends *"', re.MULTILINE)
+_PROOF_IMPORT = re.compile(r'^proof +import *"([^"\n]*)"', re.MULTILINE)
 
 
 @frozen
@@ -96,10 +97,10 @@ def _without_proof_files(paths: Sequence[Path]) -> list[Path]:
     named = set()
     for path in paths:
         with suppress(SpecError):  # the index shows why it cannot be read
-            if _EXTENDS.search(text := shipped.read(path)):
+            if _EXTENDS.search(text := text_of(shipped.read(path), "replace")):
                 proof_files.add(path)
                 continue
             for name in _PROOF_IMPORT.findall(text):
-                if found := import_paths.imported(str(path), name.decode(errors="replace")):
+                if found := import_paths.imported(str(path), name):
                     named.add(real_path(found))
     return [path for path in paths if path not in proof_files or real_path(path) not in named]

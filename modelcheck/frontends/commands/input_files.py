@@ -6,6 +6,8 @@ import os
 import re
 from contextlib import suppress
 
+from modelcheck.support.decoding import text_of
+
 _KINDS = {
     ".model": "a model",
     ".jsonl": "a log",
@@ -16,7 +18,7 @@ _KINDS = {
 _SARIF = re.compile(r'\{\s*"version": "2\.1\.0",\s*"runs":')
 """The beginning of the only report that is JSON too."""
 
-_HEAD_CHARACTERS = 1 << 16
+_HEAD_BYTES = 1 << 16
 
 
 def input_kind(path: str) -> str | None:
@@ -27,8 +29,8 @@ def input_kind(path: str) -> str | None:
     # A log can have any name, and `.json` may be a SARIF report, so the content decides.
     with suppress(OSError):
         if os.path.isfile(path):  # reading a pipe or a terminal would block
-            with open(path, encoding="utf-8-sig", errors="replace") as file:
-                head = file.read(_HEAD_CHARACTERS)
+            with open(path, "rb") as file:
+                head = text_of(file.read(_HEAD_BYTES), "replace")
             if head.lstrip().startswith("{") and not _SARIF.match(head):
                 return "a log or a recorded trace"
     return None

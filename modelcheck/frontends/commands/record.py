@@ -31,6 +31,7 @@ from modelcheck.language.loading.file import File
 from modelcheck.report.checks import markdown, recorded, summary
 from modelcheck.report.reports import Report
 from modelcheck.report.status import INDENT
+from modelcheck.support.decoding import text_of
 from modelcheck.support.diagnostics import Diagnostic, SpecError
 from modelcheck.support.lazy_attrs import define
 from modelcheck.support.sealed import (
@@ -275,14 +276,10 @@ def known(directory: Path) -> list[tuple[Path, Recorded]]:
     found = []
     for path in sorted(directory.rglob("*.json")):
         try:
-            found.append((path, parse_record(_read(path))))
+            found.append((path, parse_record(text_of(path.read_bytes(), "replace"))))
         except Unreadable, OSError:
             continue
     return found
-
-
-def _read(path: Path) -> str:
-    return path.read_text(encoding="utf-8-sig", errors="replace")
 
 
 def _require_distinct_names(directory: Path, names: Collection[str]) -> None:

@@ -55,7 +55,7 @@ class Runs:
     def unsaved(self) -> list[str]:
         """Return the paths of the files whose text in the editor differs from that on disk."""
         sources = self.analysis.sources.items()
-        lines = {path: source.text.removeprefix("\ufeff").splitlines() for path, source in sources}
+        lines = {path: source.text.splitlines() for path, source in sources}
         return [path for path in lines if _saved(path) != lines[path]]
 
     async def run(self, name: str, begun: Callable[[], None]) -> tuple[bool, str]:

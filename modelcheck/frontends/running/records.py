@@ -15,6 +15,7 @@ from modelcheck.core.results.runs.excerpt import file_and_line
 from modelcheck.explaining.diagnose.replay import Departure, follow, open_run
 from modelcheck.language.loading import shipped
 from modelcheck.language.loading.file import File
+from modelcheck.support.decoding import text_of
 from modelcheck.support.diagnostics import Diagnostic, SpecError
 from modelcheck.support.lazy_attrs import define
 
@@ -68,7 +69,7 @@ def read_record(path: Path) -> Recorded:
             raise Unreadable("it is too large")
         if not path.is_file():  # a link to a device or a pipe would be read for ever
             raise Unreadable("it is not a file")
-        return parse_record(path.read_text("utf-8-sig"))
+        return parse_record(text_of(path.read_bytes()))
     except (Unreadable, UnicodeDecodeError) as error:
         raise _not_recorded(path, str(error)) from None
     except OSError as error:

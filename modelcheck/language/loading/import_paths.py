@@ -16,6 +16,7 @@ from pathlib import Path
 from attrs import evolve
 
 from modelcheck.language.loading import shipped
+from modelcheck.support.decoding import text_of
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.source import NotAModelFile, is_local, real_path
 
@@ -110,7 +111,7 @@ def with_imports(paths: Iterable[Path]) -> Iterator[tuple[Path, bytes]]:
         with suppress(SpecError, OSError, ValueError):
             data = shipped.read(path)
             yield path, data
-            for name in imports_in(data.decode(errors="replace")):
+            for name in imports_in(text_of(data, "replace")):
                 found = imported(str(path), name)
                 if found and real_path(found) not in seen:
                     seen.add(real_path(found))

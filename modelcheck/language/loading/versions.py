@@ -9,6 +9,7 @@ from typing import TypeAlias
 
 from modelcheck.language.loading import shipped
 from modelcheck.language.loading.git_head import committed
+from modelcheck.support.decoding import text_of
 from modelcheck.support.lazy_attrs import define, frozen
 from modelcheck.support.source import Source
 
@@ -75,4 +76,4 @@ class Versions:
 
 def committed_text(path: Path, commit: str) -> str:
     """Return the text of a file in a commit, given its real path; "" if Git does not have it."""
-    return (committed(path, commit) or b"").decode("utf-8-sig", errors="replace")
+    return text_of(committed(path, commit) or b"", "replace")

@@ -24,7 +24,7 @@ def is_foreign(path: Path) -> bool:
     """Return true if a file is plainly not written in our language; false if it is unreadable."""
     try:
         with path.open("rb") as file:
-            # Our keywords are ASCII. This also drops a byte order mark.
+            # Our keywords are ASCII.
             text = file.read(_BYTES_TO_READ).decode("ascii", errors="ignore")
     except OSError:
         return False

@@ -140,7 +140,7 @@ def lay_out(source: Source, names: Container[int] = ()) -> SourceLayout:
 
 def _physical_lines(text: str, names: Container[int]) -> Iterator[PhysicalLine]:
     number = 1
-    start = 1 if text.startswith("\ufeff") else 0
+    start = 0
     code: list[RawToken] = []
     comment: Comment | None = None
     for token in scan(text):
@@ -277,8 +277,6 @@ def _mask(text: str, physical: tuple[PhysicalLine, ...], lines: list[LogicalLine
     }
     let_values = {number for line in lines for number in line.let_values}
     masked: list[str] = []
-    if text.startswith("\ufeff"):
-        masked.append(" ")
     for part in physical:
         end = part.newline.start if part.newline else len(text)
         if part.comment is None:

@@ -66,8 +66,8 @@ _PATTERN: Final = re.compile(
 
 
 def scan(text: str) -> Iterator[RawToken]:
-    """Yield the tokens of `text` in order, skipping spaces and a leading byte order mark."""
-    for match in _PATTERN.finditer(text, 1 if text.startswith("\ufeff") else 0):
+    """Yield the tokens of `text` in order, skipping spaces."""
+    for match in _PATTERN.finditer(text):
         kind = match.lastgroup
         if kind == "space":
             continue

@@ -63,7 +63,7 @@ def test_formatting_restores_a_squeezed_and_a_stretched_file() -> None:
     )
     assert tree_of(formatted(stretched)) == tree_of(stretched)
     assert formatted(text.replace("\n", "\r\n")) == text
-    assert formatted("\ufeff" + text.rstrip()) == text
+    assert formatted(text.rstrip()) == text
 
 
 CASES = {

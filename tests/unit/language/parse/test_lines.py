@@ -72,9 +72,8 @@ def test_a_comment_sign_in_a_path_is_part_of_it() -> None:
     [
         CONSTRUCTS.read_text("utf-8"),
         CONSTRUCTS.read_text("utf-8").replace("\n", "\r\n"),
-        "\ufeff# a\r\nlet a = b and # c\r\n  d",
+        "# a\r\nlet a = b and # c\r\n  d",
         "",
-        "\ufeff",
         "#",
         "\n\n",
     ],

@@ -161,7 +161,6 @@ def test_a_carriage_return_before_each_line_end_changes_nothing() -> None:
 
 def test_a_byte_order_mark_is_passed_over() -> None:
     assert decode("test.model", b"\xef\xbb\xbfsort A\n").text == "sort A\n"
-    assert tree_of("\ufeffsort A\n") == tree_of("sort A\n")
 
 
 def test_bytes_that_are_not_utf8_are_refused_with_their_place() -> None:

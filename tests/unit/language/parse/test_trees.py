@@ -62,8 +62,8 @@ def test_the_span_of_a_term_is_its_text(text: str) -> None:
     assert term(text).span.text == text
 
 
-def test_spans_count_characters_after_comments_byte_order_mark_and_carriage_returns() -> None:
-    file = tree_of("\ufeff# é ö\r\nsort Node # ü\r\nlet a = b and  # x\r\n  c\r\n")
+def test_spans_count_characters_after_comments_and_carriage_returns() -> None:
+    file = tree_of("# é ö\r\nsort Node # ü\r\nlet a = b and  # x\r\n  c\r\n")
     let = file.declarations[1]
     assert isinstance(let, t.Let)
     assert let.value.span.text == "b and  # x\r\n  c"
