@@ -9,6 +9,7 @@ from collections.abc import Iterable
 from typing import Any
 
 from attrs import asdict
+from attrs.filters import exclude
 
 from modelcheck.core.analysis.antecedent import lines_of
 from modelcheck.core.analysis.fairness_instances import MOST_SHOWN, checks_liveness, promises
@@ -285,7 +286,6 @@ def at_limit_record(at_limit: AtLimit | None) -> dict[str, Any] | None:
         "limits": list(at_limit.limits),
         "action": at_limit.action,
         "all_rely_on_limit": at_limit.all_rely_on_limit,
-        "higher": None,
         "no_trap": at_limit.no_trap,
     }
 
@@ -303,7 +303,7 @@ def _origin(origin: Origin) -> dict[str, int]:
 def _picture(check: Check, result: PropertyResult) -> dict[str, Any]:
     return asdict(
         picture_of_finding(check, result, summarised=False),
-        filter=lambda field, _: field.name != "summary",
+        filter=exclude("summary", "arguments"),  # only other formats fill these
         value_serializer=_listed,
     )
 

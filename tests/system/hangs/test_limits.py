@@ -339,7 +339,6 @@ def test_every_format_names_the_limit_and_the_stopped_action() -> None:
         "limits": ["group.epoch < MAX"],
         "action": "elect",
         "all_rely_on_limit": True,
-        "higher": None,
         "no_trap": "`work` may reach the goal",
     }
 

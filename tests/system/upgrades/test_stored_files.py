@@ -39,13 +39,17 @@ COMMANDS = [
 ]
 """Command lines that every version accepts, with their exit codes and a part of their output."""
 
-COVERING = {".kept_messages": "`covering` replaces `kept_messages`"}
+SCHEMA_3 = {
+    ".kept_messages": "`covering` replaces `kept_messages`",
+    ".at_limit.higher": "`at_limit` has no `higher`",
+    ".picture.arguments": "`picture` has no `arguments`",
+}
 
 ANNOUNCED = {
-    ("0.3.0", "check.json"): COVERING,
-    ("0.2.0", "check.json"): COVERING,
+    ("0.3.0", "check.json"): SCHEMA_3,
+    ("0.2.0", "check.json"): SCHEMA_3,
     ("0.1.0", "check.json"): {
-        **COVERING,
+        **SCHEMA_3,
         '.files[].checks[short].status = "pass"': "`expect P blocks` needs a real hang",
         ".files[].checks[short].as_expected = true": "`expect P blocks` needs a real hang",
     },
@@ -158,8 +162,7 @@ def test_a_report_keeps_its_keys_and_meanings(
     else:
         run(*ALERTS, "new.sarif")
         new = json.loads(Path("new.sarif").read_text("utf-8"))
-    # That object was documented as null or present, so it needs no new schema to be always null.
-    lost = {fact for fact in set(facts(old)) - set(facts(new)) if ".at_limit.higher" not in fact}
+    lost = set(facts(old)) - set(facts(new))
     announced = ANNOUNCED.get((version, name), {})
     assert [fact for fact in lost if not any(part in fact for part in announced)] == []
     assert [entry for entry in announced.values() if entry not in upgrading_since(version)] == []
