@@ -20,6 +20,7 @@ from modelcheck.core.results.outcome import Outcome
 from modelcheck.core.results.start import Start
 from modelcheck.explaining.advisers import Topic
 from modelcheck.frontends.browse.documents import error_document
+from modelcheck.frontends.browse.first_check import failed_check
 from modelcheck.frontends.browse.page import page
 from modelcheck.frontends.browse.proof_pages import with_proof_pages
 from modelcheck.frontends.browse.server import Server
@@ -96,14 +97,14 @@ class Browsing:
                 loaded = load_file(own[0])
                 begun, check = start_of(start, loaded, [check] if check else [])
                 self._starts[real_path(loaded.path), check] = begun
+            site = self.website(own, [Path(file)] if file and records else [], folder)
             if len(records) == 1:
                 read_record(records[0])  # a damaged one gets a diagnostic, not a server
                 keys = {"record": records[0].as_posix(), "property": name or check}
             elif len(own) == 1:
-                check = check or self._first_failed_check(own[0])
+                check = check or self._first_failed_check(site, own[0])
                 self._start_item()  # those searches may have used up their time
                 keys = {"file": shipped.called(own[0].as_posix()), "check": check, "property": name}
-            site = self.website(own, [Path(file)] if file and records else [], folder)
             server = _listening(port)
             address = server.address
             if keys:
@@ -134,28 +135,28 @@ class Browsing:
             time_limit=self._time_limit,
         )
 
-    def _first_failed_check(self, path: Path) -> str | None:
+    def _first_failed_check(self, site: Website, path: Path) -> str | None:
         """Return the first check of a user's file that fails in a short search, or None."""
         if path.resolve() in (protocol.resolve() for protocol in shipped.protocols()):
             return None
         end = monotonic() + _SECONDS_TO_CHOOSE
         interruption.start_item(_SECONDS_TO_CHOOSE)
         with suppress(SpecError, OutOfTime):  # the page shows the error, and has its own time
-            file = load_file(path)
-            if len(file.checks) == 1:
-                return None
-            for name in file:
-                interruption.leave()
-                if (seconds := end - monotonic()) <= 0:
-                    break
-                check = file.instance(name, self.options.settings)
-                limits = evolve(self.options.limits, states=_STATES_TO_CHOOSE, seconds=seconds)
-                outcome = terminal_runner(self.options, self.out).decide(
-                    check, limits=limits, stop_at_failure=True
-                )
-                if outcome.as_expected is False:
-                    return name
+            file = site.load(path)
+            return failed_check(file, partial(self._fails_by, end, file))
         return None
+
+    def _fails_by(self, end: float, file: File, name: str) -> bool:
+        interruption.leave()
+        if (seconds := end - monotonic()) <= 0:
+            return False
+        limits = evolve(self.options.limits, states=_STATES_TO_CHOOSE, seconds=seconds)
+        # Neighbours and triggers can leave a check undecided, but cannot fail it.
+        options = evolve(self.options, vacuity="off", tries_neighbours=False)
+        outcome = terminal_runner(options, self.out).decide(
+            file.instance(name, options.settings), limits=limits, stop_at_failure=True
+        )
+        return outcome.as_expected is False
 
     def _start_item(self) -> None:
         # In processor time, so that a busy machine does not cost a result its page.

@@ -9,7 +9,7 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from modelcheck.frontends.browse import site
+from modelcheck.frontends.browse import run_pages
 from modelcheck.frontends.browse.server import Server
 from modelcheck.frontends.browse.time_limit import TimeLimit
 from modelcheck.frontends.commands.interruption import interruption
@@ -149,7 +149,7 @@ def open_in(tab, address: str, get: Callable[[str], str]) -> None:
 def test_a_search_that_ends_exactly_at_its_limit_gets_its_picture(clock, browse):
     address, get = browse(MODEL)
     clock.slow_down(Runner, "decide", 7)
-    clock.slow_down(site, "found_document", 5)
+    clock.slow_down(run_pages, "found_document", 5)
     page = data_of(get(address))
     assert (clock.now, page["kind"], page["title"]) == (12, "run", "Small fails after 1 step")
     assert "more_seconds" not in page["live"]
@@ -165,7 +165,7 @@ def test_the_address_is_printed_although_the_search_for_a_failed_check_is_stoppe
 def test_a_result_stays_if_its_picture_runs_out_of_time_and_the_page_goes_on(tab, clock, browse):
     address, get = browse(MODEL)
     searches = clock.slow_down(Runner, "decide", 0)
-    clock.slow_down(site, "found_document", 40)
+    clock.slow_down(run_pages, "found_document", 40)
     open_in(tab, address, get)
     assert tab.inner_text("h1") == "Small fails after 1 step"
     assert "while the run was being drawn" in tab.inner_text("#result")
@@ -200,7 +200,7 @@ def test_a_search_that_runs_out_of_time_goes_on(tab, clock, browse, monkeypatch)
 @pytest.mark.nightly
 def test_a_page_whose_time_ends_before_its_search_has_its_menu_and_goes_on(tab, clock, browse):
     address, get = browse(MODEL)
-    clock.slow_down(site, "hints", 40)
+    clock.slow_down(run_pages, "hints", 40)
     open_in(tab, address, get)
     assert tab.inner_text("h1") == "counter.model: out of time" and tab.is_visible("#menu-Check")
     tab.click("#go-on")

@@ -13,8 +13,10 @@ import pytest
 
 import modelcheck
 from modelcheck.frontends.api.description import picture
+from modelcheck.frontends.browse.first_check import failed_check, usual_check
 from modelcheck.frontends.browse.server import Server
 from tests.command import run
+from tests.loading import load
 from tests.system.deciding.repository import BROKEN, STOCK
 
 WAKEUP = """\
@@ -175,3 +177,14 @@ def test_browse_opens_a_failed_check_rather_than_an_expected_failure(
     Path("stock.model").write_text(text, "utf-8")
     address = run("browse", "stock.model", "--no-open").out.split()[0]
     assert urlsplit(address).query == f"file=stock.model{chosen}"
+
+
+@pytest.mark.parametrize(
+    ("expected", "opened", "searched"),
+    [("Whole fails", "last", ["main"]), ("holds", "main", ["main", "last"])],
+)
+def test_browse_does_not_search_a_last_check_that_it_opens_anyway(expected, opened, searched):
+    file = load(f"{WAKEUP}invariant Whole\n  queue.is_up\ncheck last\n  expect {expected}\n")
+    asked = []
+    assert failed_check(file, asked.append) is None
+    assert (usual_check(file), asked) == (opened, searched)
