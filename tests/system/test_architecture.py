@@ -78,7 +78,7 @@ def test_the_guides_to_the_source_name_what_is_there(page: str) -> None:
 def test_the_ways_to_a_pass_lie_in_seven_files() -> None:
     page = (ROOT / "ARCHITECTURE.md").read_text("utf-8")
     section = page.split("## Every way to a PASS")[1].split("\n## ")[0]
-    places = re.findall(r"\| `(?:\w+\.)?(\w+)` in \[?`([\w/.]+)`", section)
+    places = re.findall(r"\*\* `(?:\w+\.)?(\w+)` in \[?`([\w/.]+)`", section)
     assert len(places) == 10 and len({path for _, path in places}) == 7
     for function, path in places:
         assert f"def {function}(" in (ROOT / PACKAGE / path).read_text("utf-8")
