@@ -19,7 +19,7 @@ from unittest.mock import patch
 import pytest
 
 from modelcheck.checking.hangs.bounded import search
-from modelcheck.checking.hangs.bounded.verdicts import NotBounded, bounded_verdicts
+from modelcheck.checking.hangs.bounded.verdicts import BoundedTurns, NotBounded
 from modelcheck.core.model.model import Check
 from modelcheck.core.results.outcome import Outcome, PropertyResult, Verdict
 from modelcheck.engines.native.options import SearchOptions
@@ -71,7 +71,7 @@ WRONG = {
 
 def results_of(check: Check) -> dict[str, PropertyResult | NotBounded]:
     with patch.multiple(search, FEW_STATES=FEW_STATES, MANY_STATES=FEW_STATES):
-        return bounded_verdicts(check, GOALS, SearchOptions(), Deadline())
+        return BoundedTurns(check, GOALS, SearchOptions()).finish(Deadline())
 
 
 def examine(seed: int) -> Counter[str]:

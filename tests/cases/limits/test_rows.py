@@ -142,7 +142,7 @@ def test_without_finite_faults_the_note_names_none(checked):
 
 def test_a_hang_that_needs_higher_numbers_fails_although_the_claim_is_true():
     check = load(WINDOW)["c"]
-    claims = bounded.bounded_verdicts(check, ["CatchesUp"], SearchOptions(), Deadline())
+    claims = bounded.BoundedTurns(check, ["CatchesUp"], SearchOptions()).finish(Deadline())
     assert claims["CatchesUp"].verdict is Verdict.HOLDS
     assert decided(WINDOW).status is Status.FAIL
 

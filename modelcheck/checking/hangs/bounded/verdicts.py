@@ -20,7 +20,7 @@ from modelcheck.support.limits import Stop, StopReason
 from modelcheck.support.stopping import OutOfTime, stopping_when
 from modelcheck.support.text import plural
 
-__all__ = ["WORK", "BoundedTurns", "NotBounded", "bounded_verdicts"]
+__all__ = ["WORK", "BoundedTurns", "NotBounded"]
 
 WORK = 2_000_000_000
 """In word steps (`word_steps.py`), 10 to 20 seconds."""
@@ -124,13 +124,3 @@ class BoundedTurns:
 
 def _has_second_chance(result: PropertyResult | NotBounded) -> bool:
     return isinstance(result, NotBounded) and not (result.may_hang or result.stop)
-
-
-def bounded_verdicts(
-    check: Check, names: Sequence[str], options: SearchOptions, deadline: Deadline
-) -> dict[str, PropertyResult | NotBounded]:
-    """Return for each liveness property that it holds within the limits, a violation, or neither.
-
-    Raises NotConfirmed.
-    """
-    return BoundedTurns(check, names, options).finish(deadline)

@@ -9,7 +9,7 @@ from typing import Any
 from unittest.mock import patch
 
 from modelcheck.checking.hangs.bounded.search import BoundedSearch
-from modelcheck.checking.hangs.bounded.verdicts import NotBounded, bounded_verdicts
+from modelcheck.checking.hangs.bounded.verdicts import BoundedTurns, NotBounded
 from modelcheck.core.model.model import Check
 from modelcheck.core.results.outcome import PropertyResult, Verdict
 from modelcheck.engines.native.options import SearchOptions
@@ -41,7 +41,7 @@ def rules_alone() -> Iterator[None]:
 
 
 def result_of(design: str) -> PropertyResult | NotBounded:
-    return bounded_verdicts(check_of(design), ["Ends"], SearchOptions(), Deadline())["Ends"]
+    return BoundedTurns(check_of(design), ["Ends"], SearchOptions()).finish(Deadline())["Ends"]
 
 
 def passes_by_the_rules(design: str) -> bool:

@@ -25,7 +25,7 @@ from unittest.mock import patch
 
 import llvmlite.binding as llvm
 
-from modelcheck.checking.hangs.bounded.verdicts import bounded_verdicts
+from modelcheck.checking.hangs.bounded.verdicts import BoundedTurns
 from modelcheck.checking.search import search
 from modelcheck.checking.simulation import run_simulation
 from modelcheck.core.model.model import Liveness
@@ -149,7 +149,7 @@ def bound(name: str) -> None:
     file = loader.load(name)
     for check in map(file.instance, file):
         names = [prop.name for prop in check.model.properties if isinstance(prop, Liveness)]
-        results = bounded_verdicts(check, names, SearchOptions(), Deadline())
+        results = BoundedTurns(check, names, SearchOptions()).finish(Deadline())
         assert all(isinstance(result, PropertyResult) for result in results.values()), results
 
 
