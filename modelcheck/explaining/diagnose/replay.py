@@ -18,13 +18,13 @@ from modelcheck.core.analysis.exceeded import too_small
 from modelcheck.core.interpreter.frame import Failed
 from modelcheck.core.model.capacities import AMPLE, Inferred
 from modelcheck.core.model.failure import Failure
-from modelcheck.core.model.model import Action, Check, Liveness, Model, Refinement
+from modelcheck.core.model.model import Action, Check, ExpectProperty, Liveness, Model, Refinement
 from modelcheck.core.model.values import State
 from modelcheck.core.results.caveats import Caveats
 from modelcheck.core.results.conclude import all_undecided
 from modelcheck.core.results.endless_loop import EndlessLoop
 from modelcheck.core.results.itf import encode, encode_state
-from modelcheck.core.results.outcome import Outcome, PropertyResult, Verdict
+from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.core.results.reasons import IN_INIT
 from modelcheck.core.results.recorded import Entry, Recorded, RecordedLoop, RecordedRun, shown
 from modelcheck.core.results.result import Result, Status
@@ -125,9 +125,7 @@ def follow(check: Check, run: RecordedRun, search: Callable[[Check], Outcome]) -
     replayed = _replayed(semantics, run) if run.trace else None
     if replayed is not None and replayed.kind not in _SEARCHED:
         return False
-    result = next((result for result in search(check).results if result.name == run.name), None)
-    if result is None:
-        raise Departure(0, f"the check no longer includes `{run.name}`")
+    result = _searched(check, run, search)
     # A hang beyond the limits confirms one that may have been recorded at a limit, under either
     # name.
     may_be_at_limit = run.verdict in ("blocks", "livelocks") and not run.is_free_of_limits
@@ -136,7 +134,11 @@ def follow(check: Check, run: RecordedRun, search: Callable[[Check], Outcome]) -
     is_proved |= result.verdict is Verdict.HOLDS and result.within_limits is not None
     if may_be_at_limit and is_proved and replayed is not None:
         return True  # the run still ends at its limit, although the design is now known to go on
-    if result.verdict.value != run.verdict and not (may_be_at_limit and is_beyond_limits):
+    # A random run cannot tell whether a goal blocks or livelocks, so its record says `fails`.
+    is_same = result.verdict.value == run.verdict or (
+        run.verdict == "fails" and result.verdict in VIOLATED
+    )
+    if not is_same and not (may_be_at_limit and is_beyond_limits):
         is_sampled = result.verdict is Verdict.SAMPLED
         now = "is now sampled" if is_sampled else f"now {result.verdict.value}"
         raise Departure(0, f"`{run.name}` {now}; the record says `{run.verdict}`")
@@ -148,6 +150,20 @@ def follow(check: Check, run: RecordedRun, search: Callable[[Check], Outcome]) -
     if replayed is not None and is_lasso and not _with_violated_line(semantics, replayed).part:
         raise Departure(0, f"`{run.name}` still {run.verdict}, but not on this run")
     return result.at_limit is not None
+
+
+def _searched(check: Check, run: RecordedRun, search: Callable[[Check], Outcome]) -> PropertyResult:
+    """Search for today's verdict on the property of a recorded run. Raises Departure."""
+    result = next((result for result in search(check).results if result.name == run.name), None)
+    if result is None:
+        raise Departure(0, f"the check no longer includes `{run.name}`")
+    if result.kind == "liveness" and result.verdict is Verdict.FAILS:
+        # A faster search has found the hang, but not its kind. Expecting that kind turns it off.
+        match run.verdict:
+            case "blocks" | "livelocks" as kind:
+                expected = ExpectProperty(run.name, kind)
+                return search(evolve(check, expectations=(expected,)))[run.name]
+    return result
 
 
 def open_run(check: Check, run: RecordedRun) -> Opened:
@@ -388,7 +404,7 @@ def _begin(semantics: Semantics, run: RecordedRun) -> tuple[State, Failure | Non
     entry = run.trace[0]
     # `candidate` builds a state without testing `init`. A wrong choice fails the comparison.
     state = semantics.candidate(_recorded_choices(semantics, entry))
-    if state is not None and encode_state(model, state) == entry.state:
+    if state is not None and _is_recorded(model, state, entry):
         try:
             if semantics.is_initial(state):
                 return state, None
@@ -440,10 +456,9 @@ def _step(semantics: Semantics, state: State, number: int, entry: Entry) -> Acti
         raise Departure(number, f"the arguments of `{action.name}` are ({', '.join(names)}) now")
     for instance in semantics.steps_of(action.name, state):
         if _arguments(action, instance.arguments) == entry.arguments:
-            after = None if instance.after is None else encode_state(model, instance.after)
-            if after == entry.state:
+            if _is_recorded(model, instance.after, entry):
                 return instance
-            if after is None or entry.state is None:
+            if instance.after is None or entry.state is None:
                 reason = (
                     instance.failure.reason
                     if instance.failure
@@ -451,7 +466,7 @@ def _step(semantics: Semantics, state: State, number: int, entry: Entry) -> Acti
                 )
                 can = "can be taken now" if entry.state is None else "cannot be taken any more"
                 raise Departure(number, f"{name} {can}: {reason}")
-            difference = _difference(model, instance.after or state, entry.state)
+            difference = _difference(model, instance.after, entry.state)
             raise Departure(number, f"{name} leads to a different state: {difference}")
     raise Departure(
         number,
@@ -477,6 +492,18 @@ def _arguments(action: Action, values: Sequence[Any]) -> dict[str, Any]:
     """Encode an action's arguments, or the first few of them, as an entry has them."""
     pairs = zip(action.binders, values, strict=False)
     return {binder.name: encode(binder.type, value) for binder, value in pairs}
+
+
+def _is_recorded(model: Model, state: State | None, entry: Entry) -> bool:
+    """Return true if an entry has this state. None stands for a runtime error."""
+    if state is None or entry.state is None:
+        return state is None and entry.state is None
+    return _without_unused_faults(encode_state(model, state)) == _without_unused_faults(entry.state)
+
+
+def _without_unused_faults(state: dict[str, Any]) -> dict[str, Any]:
+    """A run stays the same if its model gains or loses a fault that it does not take."""
+    return {k: value for k, value in state.items() if not (k.startswith("faults.") and value == 0)}
 
 
 def _difference(model: Model, state: State, recorded: dict[str, Any] | None) -> str:

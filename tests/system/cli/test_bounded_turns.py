@@ -111,6 +111,19 @@ def test_an_expected_hang_is_met() -> None:
     assert ran.code == 0 and "XFAIL" in ran.out
 
 
+def test_a_record_with_the_kind_of_its_hang_replays_although_this_search_ends_first(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    text = PUBLISH.replace("expect holds", "expect CatchUp fails")
+    text += "\nfault forget(f in Follower)\n  f.epoch := 0\n"
+    Path("m.model").write_text(text.replace("5, MAX = 5", "3, MAX = 3"), "utf-8")
+    with monkeypatch.context() as short:
+        short.setattr(covering, "WORK_ALONE", float("inf"))
+        assert "CatchUp livelocks" in run("record", "m.model").out
+    assert "CatchUp fails" in run("check", "m.model").out
+    assert "CatchUp livelocks, as recorded" in run("replay", "counterexamples").out
+
+
 def test_an_expected_kind_of_hang_is_left_to_the_own_search() -> None:
     text = PUBLISH.replace("expect holds", "without skips\n  expect CatchUp livelocks")
     code, report = said(text, "--states", "300000")

@@ -142,6 +142,27 @@ def test_a_change_of_the_protocol_is_named(
     assert result.code == (0 if said == "PASS" else 1)
 
 
+CRASH = "fault crash at most 1\n  store.last := 0\n\n"
+
+
+def test_a_record_outlives_a_fault_that_its_run_does_not_take(store: Path) -> None:
+    call("record", "store", "untested", "--into", "before")
+    change(store, "stops when", f"{CRASH}stops when")
+    call("record", "store", "untested", "--into", "after")
+    assert '"faults.crash": 0' in Path("after/store/untested.json").read_text("utf-8")
+    assert call("replay", "before").code == call("trace", "before/store/untested.json").code == 0
+    change(store, CRASH, "")
+    assert call("replay", "after").code == 0
+
+
+def test_a_hang_that_a_random_run_has_found_replays_until_it_is_repaired(store: Path) -> None:
+    change(store, "expect Full livelocks", "expect Full fails in 100 runs")
+    call("record", "store", "lazy")
+    assert "Full fails, as recorded" in call("replay", "counterexamples").out
+    change(store, "GOAL = 2", "GOAL = 0")
+    assert call("replay", "counterexamples").code == 1
+
+
 def test_a_guard_in_the_way_is_shown_with_its_values(recorded: Path, store: Path) -> None:
     change(store, "or not TESTS", "")
     output = call("replay", "counterexamples/store/untested.json").both
