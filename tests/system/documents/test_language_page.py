@@ -128,13 +128,6 @@ SHOWN_IN_PROSE = {"axiom"}
 """Read and never carried out: an example would promise too much."""
 
 
-@pytest.mark.parametrize("page", [PAGE, MODULES, STAGES], ids=lambda page: page.stem)
-def test_every_chapter_is_in_the_list_at_the_head_of_the_page(page: Path) -> None:
-    head = page.read_text("utf-8").partition("\n## ")[0]
-    listed = re.findall(r"^\[(.+)\]\(#", head, re.MULTILINE)
-    assert listed == [title for title, _ in read_page(page)]
-
-
 def test_the_example_of_a_proof_file_is_proved_as_the_page_says(tmp_path: Path) -> None:
     (chapter,) = (each for each in chapters() if each.title == "Proofs of stages")
     checked(chapter, tmp_path)

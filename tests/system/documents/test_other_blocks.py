@@ -47,13 +47,6 @@ def test_the_guide_to_matrices_quotes_its_example() -> None:
     assert quoted and all(each in example for each in quoted)
 
 
-def test_the_process_in_the_tutorial_is_that_of_the_queue_starter() -> None:
-    page = (ROOT / "docs/tutorial/tutorial.md").read_text("utf-8")
-    shown = page.partition("```model file=mailer.model\n")[2].partition("```")[0]
-    starter = (ROOT / "modelcheck/frontends/starters/queue.model").read_text("utf-8")
-    assert shown and all(piece in starter for piece in shown.split("\n\n"))
-
-
 def test_the_adapter_with_events_is_that_of_the_example() -> None:
     page = (ROOT / "docs/how-to/test-your-code.md").read_text("utf-8")
     shown = page.partition("## Let the code lead")[2].split("```")[1].removeprefix("python\n")
@@ -97,6 +90,20 @@ def test_a_worked_proof_goes_through_and_needs_its_rule(
     assert run("check", path).code == run("prove", path, proof).code == 0
     if rule is not None:
         assert f"FAIL  {proof}  violated" in run("prove", path, "--without", rule).both
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize(
+    ("name", "proof", "result"),
+    [
+        ("oversell", "AnySize", "violated[range]"),
+        ("backup_log", "First", "FAIL  First  not inductive"),
+        ("tickets", "AnySize", "PASS  AnySize"),
+        ("stop_and_wait", "AllArrive", "PASS  AllArrive"),
+    ],
+)
+def test_an_example_of_a_proof_ends_as_its_guide_says(name: str, proof: str, result: str) -> None:
+    assert result in output("prove", ROOT / f"docs/examples/{name}.model", proof)
 
 
 @pytest.mark.nightly

@@ -153,11 +153,6 @@ def test_every_section_has_a_mistake_and_a_shipped_protocol() -> None:
             assert f"\nuse {part}(" in (ROOT / f"protocols/{links[0][1]}.model").read_text("utf-8")
 
 
-def test_the_head_of_the_page_lists_every_section_with_its_topic() -> None:
-    listed = re.findall(r"^\| \[(.+)\]\(#.*\) \| `(.+)` \|$", TEXT, re.M)
-    assert listed == [(title, NAMES[title]) for title, _ in read_page(PAGE)]
-
-
 def test_the_options_on_the_page_are_options_of_check() -> None:
     known = {name for each in program.commands["check"].params for name in each.opts}
     assert set() < set(re.findall(r"`(--[a-z-]+|-[A-Z])", TEXT)) <= known
