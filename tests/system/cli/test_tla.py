@@ -168,6 +168,13 @@ def test_emit_is_rejected() -> None:
     assert export("dial.model", "--emit", "layout").code == 2
 
 
+def test_the_guide_quotes_the_module() -> None:
+    guide = (corpus.ROOT / "docs" / "how-to" / "tla.md").read_text("utf-8")
+    quoted = guide.partition("```tla\n")[2].partition("```")[0]
+    export("fencing/fenced_leader", "fenced", "--depth", "2")
+    assert quoted and quoted in written()["fenced_leader_fenced.tla"]
+
+
 @pytest.mark.nightly
 @pytest.mark.skipif(sys.platform != "linux", reason="only Linux has worker processes")
 def test_parallel_checks_give_the_same_files() -> None:

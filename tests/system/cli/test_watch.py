@@ -220,8 +220,9 @@ def test_the_page_shows_what_is_printed(tmp_path: Path) -> None:
         answer(process)
         save(path, text.replace(GUARD, "when true"))
         said = "\n\n".join(answer(process).split("\n\n")[-3:])
-    assert "a line that begins with `changed`" in page
-    assert re.match(r"changed  fenced: NoLeaderWaitsForever is only sampled -> NoLostUpdate ", said)
+    assert (
+        re.sub(r"in [\d.]+ s\s+Checked at [\d:]+", "in 0.4 s\n\nChecked at 14:02:11", said) in page
+    )
 
 
 @pytest.mark.nightly

@@ -47,6 +47,13 @@ def test_the_guide_to_matrices_quotes_its_example() -> None:
     assert quoted and all(each in example for each in quoted)
 
 
+def test_the_process_in_the_tutorial_is_that_of_the_queue_starter() -> None:
+    page = (ROOT / "docs/tutorial/tutorial.md").read_text("utf-8")
+    shown = page.partition("```model file=mailer.model\n")[2].partition("```")[0]
+    starter = (ROOT / "modelcheck/frontends/starters/queue.model").read_text("utf-8")
+    assert shown and all(piece in starter for piece in shown.split("\n\n"))
+
+
 def test_the_adapter_with_events_is_that_of_the_example() -> None:
     page = (ROOT / "docs/how-to/test-your-code.md").read_text("utf-8")
     shown = page.partition("## Let the code lead")[2].split("```")[1].removeprefix("python\n")
