@@ -318,6 +318,13 @@ def test_an_undecided_check_passes_with_the_lines_that_it_offers(checked):
     text = ELECTION.replace("state\n", "state\n  clock\n    now: int = 0\n")
     tick = "action tick\n  limit clock.now < MAX\n  clock.now += 1\n"
     text = text.replace("stops when", tick + "stops when")
+    runs = "expect no failure in 2000 runs"
+    assert f"replace the `expect` lines of this check with `{runs}`" in words(checked(text))
+    assert checked(text.replace("expect holds", runs)).code == 0
+    # With a second property, the search is worth keeping.
+    text = text.replace(
+        "liveness", "invariant Elected\n  node.leads implies node.term > 0\nliveness"
+    )
     ran = checked(text)
     assert ran.code == 3 and "add `without Leads` to this check, and add:" in words(ran)
     start = ran.out.index("  check c_sampled")

@@ -207,9 +207,10 @@ def test_every_key_of_the_json_is_documented():
     page = (ROOT / "docs/reference/json.md").read_text("utf-8").partition("## The picture")[2]
     classes = (c for c in vars(data).values() if getattr(c, "__module__", "") == data.__name__)
     assert [f.name for c in classes for f in attrs.fields(c) if f"`{f.name}`" not in page] == [
-        "summary"
+        "arguments",
+        "summary",
     ]
-    assert "summary" not in picture
+    assert "arguments" not in picture and "summary" not in picture
 
 
 @pytest.mark.slow
