@@ -16,9 +16,11 @@ from attrs import frozen
 
 from modelcheck.checking.decide import decide
 from modelcheck.checking.options import CheckOptions
+from modelcheck.core.analysis.fairness_instances import checks_liveness
 from modelcheck.core.model.model import ExpectHolds, sampling_of
-from modelcheck.core.results.expectations import is_listed, wanted
-from modelcheck.core.results.outcome import Outcome
+from modelcheck.core.results.beyond_limits import unexamined_goals
+from modelcheck.core.results.expectations import is_listed, should_hold, wanted
+from modelcheck.core.results.outcome import Outcome, Verdict
 from modelcheck.language.loading import loader, shipped
 from modelcheck.language.loading.file import File
 from modelcheck.report.checks.summary import counts
@@ -41,7 +43,8 @@ If the claim is that a rule is necessary, the check removes that rule and finds 
 `modelcheck trace FILE CHECK` shows its trace, and a link leads to its page in
 [the gallery](../../counterexamples/README.md).
 Each verdict applies to the instance in the model file; see
-[what a verdict means](../explanation/guarantees.md).
+[what a verdict means](../explanation/guarantees.md). A liveness property is `only sampled` if no
+run hangs within the limits, and only random runs were tested beyond them.
 A count `by stages` is that of a pipeline that was searched
 [stage by stage](../reference/writing-stages.md#the-search-by-stages).
 
@@ -91,6 +94,17 @@ def outcome(file: str, check: str) -> Outcome:
     return plain_search(instance)
 
 
+@cache
+def decided(file: str, name: str) -> Outcome:
+    """The verdicts that `check` gives. Beyond a limit, a search alone says nothing of liveness."""
+    check, searched = shipped_protocol(file)[name], outcome(file, name)
+    if check.model.limits and checks_liveness(check.model):
+        goals = unexamined_goals(searched)
+        if any(should_hold(check, goal) for goal in goals):
+            return decide(check, CheckOptions(tries_neighbours=False, vacuity="off"))
+    return searched
+
+
 def files(every: Iterable[Claim]) -> list[str]:
     """The files of the claims, in the order of the page."""
     return list(dict.fromkeys(claim.file for claim in every))
@@ -102,7 +116,7 @@ def section(file: str, every: Iterable[Claim]) -> str:
         f"\n\n## {file}\n\n{shipped_protocol(file).about}\n",
         "| mechanism | claim | shown by | verdict | states |",
         "|---|---|---|---|--:|",
-        *(_row(claim, outcome(file, claim.check)) for claim in every if claim.file == file),
+        *(_row(claim) for claim in every if claim.file == file),
     ]
     return "\n".join(lines)
 
@@ -112,18 +126,24 @@ def page(sections: Iterable[str]) -> str:
     return HEAD + "".join(sections) + "\n"
 
 
-def _row(claim: Claim, outcome: Outcome) -> str:
+def _row(claim: Claim) -> str:
     """A line of the table."""
     name = f"[{claim.mechanism}]({claim.source})" if claim.source else claim.mechanism
     shown = linked(f"`{claim.check}`", claim.file, claim.check)
-    states = re.split(", (?!`)", counts(outcome))[0].replace(" states", "")
-    cells = [name, claim.claim, shown, said(outcome), states]
+    states = re.split(", (?!`)", counts(outcome(claim.file, claim.check)))[0].replace(" states", "")
+    cells = [name, claim.claim, shown, said(claim.file, claim.check), states]
     return f"| {' | '.join(cells)} |"
 
 
-def said(outcome: Outcome) -> str:
+def said(file: str, check: str) -> str:
     """What became of the properties that the check lists, and of the others if they count."""
-    listed = [finding(each) for each in outcome.results if is_listed(outcome.check, each.name)]
+    outcome = decided(file, check)
+    listed = [
+        finding(each)
+        for each in outcome.results
+        if is_listed(outcome.check, each.name)
+        or (each.verdict is Verdict.SAMPLED and not outcome.stats.runs)
+    ]
     if listed and ExpectHolds() in wanted(outcome.check.expectations):
         listed.append("all else holds")
     return ", ".join(listed) or "holds"

@@ -4,16 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.checking.decide import decide
-from modelcheck.checking.options import CheckOptions
-from modelcheck.core.analysis.fairness_instances import checks_liveness
 from modelcheck.core.model.model import ExpectError, ExpectHolds, ExpectProperty
-from modelcheck.core.results.beyond_limits import unexamined_goals
-from modelcheck.core.results.expectations import should_hold
 from tests import declared
 
 from .catalog import FILES, SYSTEMS, path_of, sweep
-from .mechanisms import outcome, shipped_protocol
+from .mechanisms import decided, outcome, shipped_protocol
 
 pytestmark = pytest.mark.xdist_group("shipped")  # one process searches each check once
 
@@ -61,13 +56,9 @@ def test_the_larger_instance_comes_out_as_the_file_expects(file: str) -> None:
 @pytest.mark.timeout(1800)
 def test_liveness_that_is_not_proved_without_limits_is_bounded_or_sampled(file: str) -> None:
     """The search of the tests above only finds no hang. `check` demands more of such a goal."""
-    protocol = shipped_protocol(file)
-    for name in protocol:
-        check = protocol[name]
-        if check.model.limits and checks_liveness(check.model):
-            goals = unexamined_goals(outcome(file, name))
-            if any(should_hold(check, goal) for goal in goals):
-                assert decide(check, CheckOptions(tries_neighbours=False, vacuity="off")), name
+    for name in shipped_protocol(file):
+        result = decided(file, name)
+        assert result is outcome(file, name) or result, name
 
 
 WITHOUT = ("consensus/", "detect/", "registers/", "zoo/", "fencing/fenced_leader")

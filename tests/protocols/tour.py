@@ -17,7 +17,7 @@ from modelcheck.frontends.commands.tour import Section, Tour
 from tests.command import run
 
 from .gallery_list import linked
-from .mechanisms import ROOT, outcome, said, shipped_protocol
+from .mechanisms import ROOT, said, shipped_protocol
 
 DOCS = ROOT / "docs" / "generated"
 PAGES = {"en": "tour.md", "zh": "tour.zh.md"}
@@ -80,7 +80,7 @@ def paragraphs(section: Section, phrases: dict[str, str]) -> list[str]:
     else:
         shown = f"![{picture(section.run)[1]}]({picture_name(section)})"
     source = f"[{file}](../../protocols/{file}.model)"
-    answer = said(outcome(*shlex.split(section.then)[1:3]))
+    answer = said(*shlex.split(section.then)[1:3])
     return [
         f"#### {section.number} {section.title}",
         f"**{section.claim}**",
