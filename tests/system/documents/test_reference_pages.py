@@ -63,7 +63,8 @@ def test_the_sections_in_the_contents_have_every_code_block_of_a_reference(word:
     page = (ROOT / "docs" / BY_SECTION[word]).read_text("utf-8")
     printed = "".join(sections)
     blocks = FENCED.findall(page[page.index("\n## ") :])
-    assert blocks and [each for each in blocks if each not in printed] == []
+    assert blocks or word != "language"  # the other references link to their examples
+    assert [each for each in blocks if each not in printed] == []
 
 
 def test_a_part_of_a_heading_finds_its_section_and_an_unknown_one_the_contents() -> None:
