@@ -13,6 +13,7 @@ from typing import Any
 
 from attrs import evolve
 
+from modelcheck.checking.hangs.limit_marks import marked_in
 from modelcheck.checking.hangs.loops.find import model_of_loop
 from modelcheck.core.analysis.exceeded import too_small
 from modelcheck.core.interpreter.frame import Failed
@@ -24,7 +25,7 @@ from modelcheck.core.results.caveats import Caveats
 from modelcheck.core.results.conclude import all_undecided
 from modelcheck.core.results.endless_loop import EndlessLoop
 from modelcheck.core.results.itf import encode, encode_state
-from modelcheck.core.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
+from modelcheck.core.results.outcome import Outcome, PropertyResult, Verdict
 from modelcheck.core.results.reasons import IN_INIT
 from modelcheck.core.results.recorded import Entry, Recorded, RecordedLoop, RecordedRun, shown
 from modelcheck.core.results.result import Result, Status
@@ -118,38 +119,34 @@ def follow(check: Check, run: RecordedRun, search: Callable[[Check], Outcome]) -
     The verdict of a run with an `endless_loop` needs a proof: see `frontends/running/records.py`.
 
     `search` is called only if the run alone cannot show that: it has no trace, or its property is
-    of a kind in `_SEARCHED`.
+    of a kind in `_SEARCHED` and its verdict claims more than one fair run.
     """
     assert run.endless_loop is None
-    semantics = Semantics(check.model)
-    replayed = _replayed(semantics, run) if run.trace else None
+    replayed = _replayed(Semantics(check.model), run) if run.trace else None
     if replayed is not None and replayed.kind not in _SEARCHED:
         return False
-    result = _searched(check, run, search)
+    if replayed is not None and replayed.kind == "liveness" and replayed.verdict is Verdict.FAILS:
+        result = marked_in(check.model, _retraced(check, run))
+    else:
+        result = _searched(check, run, search)
     # A hang beyond the limits confirms one that may have been recorded at a limit, under either
     # name.
     may_be_at_limit = run.verdict in ("blocks", "livelocks") and not run.is_free_of_limits
     is_beyond_limits = result.is_beyond_limits or result.endless_loop is not None
     is_proved = result.without_limits is not None and result.without_limits.is_proved
     is_proved |= result.verdict is Verdict.HOLDS and result.within_limits is not None
-    if may_be_at_limit and is_proved and replayed is not None:
-        return True  # the run still ends at its limit, although the design is now known to go on
-    # A random run cannot tell whether a goal blocks or livelocks, so its record says `fails`.
-    is_same = result.verdict.value == run.verdict or (
-        run.verdict == "fails" and result.verdict in VIOLATED
-    )
-    if not is_same and not (may_be_at_limit and is_beyond_limits):
+    # The run may still end at its limit, although the design is now known to go on.
+    ends_at_limit = may_be_at_limit and is_proved and replayed is not None
+    is_confirmed = ends_at_limit or (may_be_at_limit and is_beyond_limits)
+    if result.verdict.value != run.verdict and not is_confirmed:
         is_sampled = result.verdict is Verdict.SAMPLED
         now = "is now sampled" if is_sampled else f"now {result.verdict.value}"
         raise Departure(0, f"`{run.name}` {now}; the record says `{run.verdict}`")
     if result.at_limit is not None and run.is_free_of_limits:
         raise Departure(0, f"`{run.name}` now {run.verdict} only at a limit")
-    # The search may have found another loop, so the recorded one must still violate a line (`part`)
-    # of the property.
-    is_lasso = run.loop is not None and result.kind == "liveness"
-    if replayed is not None and is_lasso and not _with_violated_line(semantics, replayed).part:
-        raise Departure(0, f"`{run.name}` still {run.verdict}, but not on this run")
-    return result.at_limit is not None
+    if replayed is not None:
+        _retraced(check, run)  # the search may have found another run
+    return ends_at_limit or result.at_limit is not None
 
 
 def _searched(check: Check, run: RecordedRun, search: Callable[[Check], Outcome]) -> PropertyResult:

@@ -9,10 +9,10 @@ from pathlib import Path
 from attrs import evolve, field
 
 from modelcheck.checking.options import CheckOptions
-from modelcheck.core.model.model import Check
+from modelcheck.core.model.model import Check, sampling_of
 from modelcheck.core.results.outcome import Outcome
-from modelcheck.core.results.recorded import Recorded
-from modelcheck.explaining.diagnose.replay import Departure, ReplayResult
+from modelcheck.core.results.recorded import Recorded, RecordedRun
+from modelcheck.explaining.diagnose.replay import Departure, ReplayResult, open_run
 from modelcheck.frontends.commands.check_reporter import terminal_runner
 from modelcheck.frontends.commands.console import Console
 from modelcheck.frontends.commands.interruption import interruption
@@ -51,18 +51,20 @@ class Replay:
             at = check.span
             sized = self._sized(check)
             runs = recorded.runs
-            at_limit = [run.name for run in runs if confirm_run(sized(run.name), run, self._search)]
+            at_limit = [run.name for run in runs if confirm_run(sized(run), run, self._search)]
         except Departure as departure:
             return ReplayResult(recorded, at, departure)
         return ReplayResult(recorded, at, at_limit=frozenset(at_limit))
 
-    def _sized(self, check: Check) -> Callable[[str], Check]:
-        """Return, for the name of a property, the check with the bounds that its trace needs."""
+    def _sized(self, check: Check) -> Callable[[RecordedRun], Check]:
+        """Return, for a recorded run, the check with the bounds that its trace needs."""
         if not check.model.inferred:
             return lambda _: check
+        if sampling_of(check.expectations) is not None:  # it may be too large for a search
+            return lambda run: open_run(check, run).check
         outcome = self._search(check)
         models = {result.name: result.covered_model for result in outcome.results}
-        return lambda name: evolve(outcome.check, model=models.get(name) or outcome.check.model)
+        return lambda run: evolve(outcome.check, model=models.get(run.name) or outcome.check.model)
 
     def _search(self, check: Check) -> Outcome:
         """Search a check. Raise on an interrupt, so that it is not taken for a changed verdict."""

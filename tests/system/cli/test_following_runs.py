@@ -180,13 +180,13 @@ check c
     [
         ("eventually s.n == 1", "PASS"),
         ("always eventually s.n == 1", "PASS"),
-        ("always eventually s.n == 0", "still livelocks, but not on this run"),
+        ("always eventually s.n == 0", "this run no longer violates"),
         ("eventually always s.n == 1", "PASS"),
-        ("eventually always s.n == 0", "still livelocks, but not on this run"),
+        ("eventually always s.n == 0", "this run no longer violates"),
         ("s.n == 0 ~> s.n == 2", "PASS"),
-        ("s.n == 1 ~> s.n == 2", "still livelocks, but not on this run"),
+        ("s.n == 1 ~> s.n == 2", "this run no longer violates"),
         ("forall k in 0..1: s.n == k ~> s.n == 2", "PASS"),
-        ("forall k in 1..2: s.n == k ~> s.n == 0", "still livelocks, but not on this run"),
+        ("forall k in 1..2: s.n == k ~> s.n == 0", "this run no longer violates"),
     ],
 )
 def test_a_recorded_lasso_must_itself_still_violate_the_property(line: str, said: str) -> None:

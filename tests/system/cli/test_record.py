@@ -155,14 +155,6 @@ def test_a_record_outlives_a_fault_that_its_run_does_not_take(store: Path) -> No
     assert call("replay", "after").code == 0
 
 
-def test_a_hang_that_a_random_run_has_found_replays_until_it_is_repaired(store: Path) -> None:
-    change(store, "expect Full livelocks", "expect Full fails in 100 runs")
-    call("record", "store", "lazy")
-    assert "Full fails, as recorded" in call("replay", "counterexamples").out
-    change(store, "GOAL = 2", "GOAL = 0")
-    assert call("replay", "counterexamples").code == 1
-
-
 def test_a_guard_in_the_way_is_shown_with_its_values(recorded: Path, store: Path) -> None:
     change(store, "or not TESTS", "")
     output = call("replay", "counterexamples/store/untested.json").both
