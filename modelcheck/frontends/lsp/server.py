@@ -37,6 +37,7 @@ from modelcheck.frontends.lsp.runs import ALL, Runs
 from modelcheck.frontends.lsp.workspace import Analysis, Workspace, imported
 from modelcheck.language.loading import loader
 from modelcheck.language.parse import tree
+from modelcheck.support.decoding import text_of
 from modelcheck.support.diagnostics import Diagnostic, Severity, SpecError
 from modelcheck.support.recursion import deep_recursion
 from modelcheck.support.source import Source, Span, one_line
@@ -298,7 +299,9 @@ def _opened(ls: Server, params: lsp.DidOpenTextDocumentParams) -> None:
 
 def _edited(ls: Server, params: Any) -> None:
     uri = params.text_document.uri
-    ls.files.buffers[_path(uri)] = ls.workspace.get_text_document(uri).source
+    # Most editors hide a byte order mark, but some send it.
+    data = ls.workspace.get_text_document(uri).source.encode(errors="surrogatepass")
+    ls.files.buffers[_path(uri)] = text_of(data, "surrogatepass")
     ls.changed(_path(uri))
 
 

@@ -63,6 +63,14 @@ def lenses(editor: Editor, path: Path, name: str) -> list[lsp.Command]:
 
 # --- diagnostics ---------------------------------------------------------------------
 
+
+def test_a_byte_order_mark_in_a_buffer_is_no_error(editor: Editor, tmp_path: Path) -> None:
+    path = saved(editor, tmp_path / "marked.model", "\ufeff" + LEADER.replace("check ", "chek ", 1))
+    editor.until(lambda: editor.ids(path))
+    editor.write(path, "\ufeff" + LEADER)
+    editor.until(lambda: editor.ids(path) == [])
+
+
 DOCUMENTS = {id: example.document() for id, example in examples().items()}
 
 WITHOUT_SEARCH = (
