@@ -287,7 +287,9 @@ def test_a_check_with_liveness_says_what_holds_and_what_is_open() -> None:
 
 @pytest.mark.nightly
 def test_the_remedy_also_drops_the_expectation_of_the_property() -> None:
-    text = f"{TAKING}always possible Up\n  server.up\ncheck c\n  expect Up holds\n"
+    # A check needs another property, or nothing would be left of it.
+    other = "invariant OnlyOne\n  2 not in server.log\n"
+    text = f"{TAKING}{other}always possible Up\n  server.up\ncheck c\n  expect Up holds\n"
     assert "add `without Up` to it, write `holds` in place of `Up holds`," in undecided(text)
     passed(text.replace("expect Up holds", "without Up\n  expect holds"))
 
