@@ -221,8 +221,8 @@ def _next_step(first: CheckResult) -> str:
     whole_graph = whole_graph_properties(first.check.model)
     # Such a property leaves the runtime errors open that its own expressions may have.
     is_all_else_decided = first["deadlock"].verdict is Verdict.HOLDS
-    if is_all_else_decided and set(undecided) <= {*whole_graph, _ERRORS} and undecided != [_ERRORS]:
-        names = [name for name in undecided if name in whole_graph]
+    names = [name for name in undecided if name in whole_graph]
+    if names and is_all_else_decided and set(undecided) <= {*whole_graph, _ERRORS}:
         if are_all_properties(first.check, names):
             return _only_smaller(names)
         return _leave_out(names, [name for name in names if is_listed(first.check, name)])

@@ -51,7 +51,9 @@ def run(*command: str, addresses: int | None = None) -> tuple[int, str, str]:
 def test_a_small_budget_of_memory_ends_it_honestly() -> None:
     code, out, err = run(*LARGE, "--memory", "50M", "--disk", "off")
     assert (code, err) == (3, "")
-    assert out.startswith("UNDECIDED  n9  stopped by memory: 50M; at least ")
+    # The covering search decides the invariant, but not the count that the check expects.
+    assert out.startswith("UNDECIDED  n9  Consistent holds; stopped by memory: 50M; at least ")
+    assert "`modelcheck explain does-not-finish` says what to try" in out
 
 
 @pytest.mark.nightly
