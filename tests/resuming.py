@@ -17,6 +17,8 @@ from pathlib import Path, PurePosixPath
 
 import pytest
 
+from modelcheck.conformance.drive.redelivery.second_process import launch
+
 _OPTIONS_THAT_LEAVE_OUT_TESTS = (
     "keyword",
     "deselect",
@@ -40,6 +42,8 @@ def pytest_configure(config: pytest.Config) -> None:
         if option.resume:
             raise pytest.UsageError("--resume needs --record")
         return
+    if launch.REQUEST is not None:
+        return  # `drive` runs one test again, with the options of the whole session
     leaves_out_tests = any(getattr(option, name, None) for name in _OPTIONS_THAT_LEAVE_OUT_TESTS)
     if leaves_out_tests or not all(Path(each).is_dir() for each in config.args):
         raise pytest.UsageError("--record needs whole directories")
