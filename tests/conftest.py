@@ -208,6 +208,8 @@ def project(pytester: pytest.Pytester, monkeypatch: pytest.MonkeyPatch) -> pytes
     """An empty project in which to run pytest, without the settings of the surrounding run."""
     for name in ("PYTEST_ADDOPTS", "PYTEST_XDIST_WORKER", "PYTEST_XDIST_WORKER_COUNT", "CI"):
         monkeypatch.delenv(name, raising=False)
+    # Hypothesis has itself imported as it is, about which a second pytest in this process warns.
+    monkeypatch.setattr("hypothesis.__doc__", "PYTEST_DONT_REWRITE")
     return pytester
 
 

@@ -29,7 +29,7 @@ def ask_by_parts(query: Query, options: ProofOptions) -> Answer:
     is split again, and one that cannot be split gets the strategies of that effort.
     """
     started = time.monotonic()
-    work = _Parts(query, options.within(options.seconds), len(options.work_done.calls))
+    work = _SplitGoal(query, options.within(options.seconds), len(options.work_done.calls))
     cases = Case(query.assertions[-1]).split()
     if not (cases and all(map(work.prove, cases))):
         return evolve(work.failure, seconds=time.monotonic() - started)
@@ -41,7 +41,7 @@ def ask_by_parts(query: Query, options: ProofOptions) -> Answer:
 
 
 @define(eq=False)
-class _Parts:
+class _SplitGoal:
     """The work on the cases of one query.
 
     earlier_calls  the number of calls that `options.work_done` had before

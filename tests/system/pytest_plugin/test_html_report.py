@@ -108,4 +108,7 @@ def test_a_failed_proof_has_its_pages(pytester: pytest.Pytester) -> None:
     pytester.runpytest("tokens.model", "--modelcheck-html=report").assert_outcomes(1, failed=1)
     entry = data_of(pytester.path / "report" / "index.html")["entries"][0]
     pages = [data_of(pytester.path / "report" / address) for _, address in entry["links"]]
-    assert entry["status"] == "failed" and [page["kind"] for page in pages] == ["proof", "run"]
+    assert entry["status"] == "failed" and [page["kind"] for page in pages] == [
+        "proof",
+        "induction",
+    ]

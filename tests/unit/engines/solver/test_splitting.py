@@ -117,7 +117,7 @@ EQUATION = "forall n in Node: n.store == main.store"
 def stuck(monkeypatch, is_hard=lambda _: False):
     """Make the solver give up on the goal of `add`, on all that can be split, and on hard cases."""
     no_answer = Answer("unknown", 0.0, Unsolved.OUT_OF_WORK)
-    whole, part = obligations.ask_all, by_parts._Parts._ask
+    whole, part = obligations.ask_all, by_parts._SplitGoal._ask
 
     def ask_all(queries, options):
         for query, answer in whole(queries, options):
@@ -128,7 +128,7 @@ def stuck(monkeypatch, is_hard=lambda _: False):
 
     monkeypatch.setattr(obligations, "ask_all", ask_all)
     monkeypatch.setattr(obligations, "ask", lambda *_: no_answer)
-    monkeypatch.setattr(by_parts._Parts, "_ask", ask_part)
+    monkeypatch.setattr(by_parts._SplitGoal, "_ask", ask_part)
 
 
 def test_a_second_solver_accepts_the_certificate_of_a_split_goal(monkeypatch, tmp_path):
@@ -212,7 +212,7 @@ def test_a_hard_query_starves_no_later_line(monkeypatch):
             yield query, Answer("unknown", 0.0) if query.name == "Same" else answer
 
     monkeypatch.setattr(obligations, "ask_all", slow_at_the_first_line)
-    monkeypatch.setattr(by_parts._Parts, "_ask", lambda *_: False)
+    monkeypatch.setattr(by_parts._SplitGoal, "_ask", lambda *_: False)
     options = ProofOptions(deadline=Deadline(60, clock=lambda: now))
     (result,) = decide(opened(TWO_LINES), None, options)
     assert [step.verdict.value for step in result.goal_results] == ["unknown", "conditional"]
