@@ -25,7 +25,12 @@ from .stored import (
     upgrading_since,
 )
 
-CHECKSUMS = {"0.1.0": "712777dd070493d2", "0.2.0": "f11a164d54821c18", "0.3.0": "1b3609ffe70a7930"}
+CHECKSUMS = {
+    "0.1.0": "712777dd070493d2",
+    "0.2.0": "f11a164d54821c18",
+    "0.3.0": "1b3609ffe70a7930",
+    "0.4.0": "b37f432767ae8dd0",
+}
 
 COMMANDS = [
     ("check seat.model", 0, "correct +holds: 7 states"),

@@ -1,0 +1,30 @@
+; crash OneSits 1
+(set-logic ALL)
+(set-info :status unsat)
+(declare-sort |sort Guest| 0)
+(declare-fun s.Guest.sits (|sort Guest|) Bool)
+(declare-fun s.hall.holder.item () |sort Guest|)
+(declare-fun |s.hall.holder:form| () Bool)
+(declare-fun |x!s step crash!0| () |sort Guest|)
+(assert
+ (forall ((x5_0 |sort Guest|) )(forall ((x4_0 |sort Guest|) )(let (($x6 (= x5_0 x4_0)))
+ (let (($x106 (s.Guest.sits x4_0)))
+ (let (($x44 (s.Guest.sits x5_0)))
+ (let (($x45 (and $x44 $x106)))
+ (=> $x45 $x6))))))
+ )
+ )
+(assert
+ (forall ((x5_0 |sort Guest|) )(let (($x28 (and |s.hall.holder:form| (=> |s.hall.holder:form| (= s.hall.holder.item x5_0)))))
+ (let (($x106 (s.Guest.sits x5_0)))
+ (=> $x106 $x28))))
+ )
+(assert
+ (let (($x71 (forall ((x7_0 |sort Guest|) )(forall ((x6_0 |sort Guest|) )(let (($x6 (= x7_0 x6_0)))
+(let (($x133 (and (and (not (= x7_0 |x!s step crash!0|)) (s.Guest.sits x7_0)) (and (not (= x6_0 |x!s step crash!0|)) (s.Guest.sits x6_0)))))
+(=> $x133 $x6))))
+)
+))
+(not $x71)))
+(check-sat)
+; written by modelcheck: b802f39d57a5b57cea6fe0422f1ff8a4d4d1585312d4095b1442663b12bdf030

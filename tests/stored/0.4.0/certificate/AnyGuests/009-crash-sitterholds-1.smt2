@@ -1,0 +1,30 @@
+; crash SitterHolds 1
+(set-logic ALL)
+(set-info :status unsat)
+(declare-sort |sort Guest| 0)
+(declare-fun s.Guest.sits (|sort Guest|) Bool)
+(declare-fun s.hall.holder.item () |sort Guest|)
+(declare-fun |s.hall.holder:form| () Bool)
+(declare-fun |x!s step crash!0| () |sort Guest|)
+(assert
+ (forall ((x5_0 |sort Guest|) )(forall ((x4_0 |sort Guest|) )(let (($x6 (= x5_0 x4_0)))
+ (let (($x106 (s.Guest.sits x4_0)))
+ (let (($x44 (s.Guest.sits x5_0)))
+ (let (($x45 (and $x44 $x106)))
+ (=> $x45 $x6))))))
+ )
+ )
+(assert
+ (forall ((x5_0 |sort Guest|) )(let (($x28 (and |s.hall.holder:form| (=> |s.hall.holder:form| (= s.hall.holder.item x5_0)))))
+ (let (($x106 (s.Guest.sits x5_0)))
+ (=> $x106 $x28))))
+ )
+(assert
+ (let (($x165 (forall ((x5_0 |sort Guest|) )(let (($x28 (and |s.hall.holder:form| (=> |s.hall.holder:form| (= s.hall.holder.item x5_0)))))
+(let (($x106 (s.Guest.sits x5_0)))
+(let (($x111 (and (not (= x5_0 |x!s step crash!0|)) $x106)))
+(=> $x111 $x28)))))
+))
+(not $x165)))
+(check-sat)
+; written by modelcheck: 77fafbd92b1f8e2fbd4e47ea5667eadf441844334dbf1a49f92047cffa5b8497
