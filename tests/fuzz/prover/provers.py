@@ -77,7 +77,7 @@ def tried_first(rewriting: str) -> Iterator[None]:
 @contextmanager
 def always_split() -> Iterator[None]:
     """Make every query of an induction be split as far as it can be, before it is asked whole."""
-    ask_part = by_parts._Parts._ask
+    ask_part = by_parts._SplitGoal._ask
 
     def ask_if_smallest(parts: Any, case: Case, options: ProofOptions) -> bool:
         return not case.split() and ask_part(parts, case, options)
@@ -87,7 +87,7 @@ def always_split() -> Iterator[None]:
             self._is_proved_with(query, SolverEffort.LEAST)
 
     with (
-        patch.object(by_parts._Parts, "_ask", ask_if_smallest),
+        patch.object(by_parts._SplitGoal, "_ask", ask_if_smallest),
         patch.object(table.Table, "_ask_cheaply", ask_cheaply),
     ):
         yield
