@@ -87,8 +87,17 @@ def missed_since(model: Model, result: PropertyResult) -> int:
 
 def is_within_reach(semantics: Semantics, starts: Sequence[State], is_goal: Goal) -> bool:
     """Return true if actions alone lead to a goal, and that is found in `_MOST_STATES` states."""
+    return bool(can_reach_goal(semantics, starts, is_goal))
+
+
+def can_reach_goal(
+    semantics: Semantics, starts: Sequence[State], is_goal: Goal, most: int = _MOST_STATES
+) -> bool | None:
+    """Return whether actions alone lead to a goal; None if `most` states do not tell."""
     nearby = Nearby(starts, partial(_action_steps, semantics, excluded=()))
-    return any(is_goal(state) for state, _ in islice(nearby, _MOST_STATES))
+    if any(is_goal(state) for state, _ in islice(nearby, most)):
+        return True
+    return None if len(nearby.numbers) > most else False
 
 
 class PointOfNoReturn(NamedTuple):

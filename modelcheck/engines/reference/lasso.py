@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from contextlib import suppress
 
 from modelcheck.core.interpreter.choices import choices
@@ -15,10 +16,17 @@ from modelcheck.engines.reference.semantics import Semantics
 def lasso_violates(
     semantics: Semantics, trace: Trace, liveness: Liveness
 ) -> tuple[Obligation, Binding] | None:
-    """Return a line of the property that the run violates if it repeats its loop for ever.
+    """Return the first of the `lasso_violations`; None if no line is violated."""
+    return next(lasso_violations(semantics, trace, liveness), None)
 
-    The line comes with the values of its `forall` variables. None if no line is violated; one that
-    is undefined in a state of the trace does not count.
+
+def lasso_violations(
+    semantics: Semantics, trace: Trace, liveness: Liveness
+) -> Iterator[tuple[Obligation, Binding]]:
+    """Yield each line of the property that the run violates if it repeats its loop for ever.
+
+    The line comes with the values of its `forall` variables. One that is undefined in a state of
+    the trace does not count.
     Cost: each line is evaluated in each state, for each choice of its `forall` variables.
     """
     for obligation in liveness.obligations:
@@ -29,8 +37,7 @@ def lasso_violates(
                     binding = tuple(
                         (b.name, b.type, frame.names[b.name]) for b in obligation.binders
                     )
-                    return obligation, binding
-    return None
+                    yield obligation, binding
 
 
 def _meets(semantics: Semantics, trace: Trace, line: Obligation, names: dict[str, Value]) -> bool:

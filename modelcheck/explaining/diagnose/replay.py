@@ -16,10 +16,11 @@ from attrs import evolve
 from modelcheck.checking.hangs.limit_marks import marked_in
 from modelcheck.checking.hangs.loops.find import model_of_loop
 from modelcheck.core.analysis.exceeded import too_small
+from modelcheck.core.analysis.goals import with_refined_liveness
 from modelcheck.core.interpreter.frame import Failed
 from modelcheck.core.model.capacities import AMPLE, Inferred
 from modelcheck.core.model.failure import Failure
-from modelcheck.core.model.model import Action, Check, ExpectProperty, Liveness, Model, Refinement
+from modelcheck.core.model.model import Action, Check, ExpectProperty, Model, Refinement
 from modelcheck.core.model.values import State
 from modelcheck.core.results.caveats import Caveats
 from modelcheck.core.results.conclude import all_undecided
@@ -34,10 +35,17 @@ from modelcheck.engines.reference.attempts import ChoiceAttempt, attempts
 from modelcheck.engines.reference.blocked import is_within_reach, missed_goal
 from modelcheck.engines.reference.confirm import checked_at_end
 from modelcheck.engines.reference.fair_loop import UnfairLoop, loop_fairness
-from modelcheck.engines.reference.lasso import lasso_violates
 from modelcheck.engines.reference.refinement import violation_at_end, with_mapped
 from modelcheck.engines.reference.replay import replay_loop
 from modelcheck.engines.reference.semantics import ActionInstance, Semantics
+from modelcheck.explaining.diagnose.recorded_hangs import (
+    as_lasso,
+    claims_a_dead_end,
+    is_same_dead_end,
+    is_way_out_near,
+    missed_goals,
+    stays_missed,
+)
 from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.lazy_attrs import define, frozen
 from modelcheck.support.source import Span
@@ -66,12 +74,14 @@ class Departure(Exception):
     reason    the message
     disabled  the details, if the step is no longer enabled
     trace     the run as far as it could be followed; None if it has not even an initial state
+    status    UNDECIDED if the verdict is neither confirmed nor refuted
     """
 
     step: int
     reason: str
     disabled: DisabledStep | None = None
     trace: Trace | None = None
+    status: Status = Status.FAIL
 
     def __str__(self) -> str:
         return f"step {self.step}: {self.reason}" if self.step else self.reason
@@ -96,7 +106,7 @@ class ReplayResult(Result):
         return Caveats()
 
     def _status_of_verdict(self) -> Status:
-        return Status.PASS if self.departure is None else Status.FAIL
+        return Status.PASS if self.departure is None else self.departure.status
 
 
 @frozen
@@ -145,8 +155,32 @@ def follow(check: Check, run: RecordedRun, search: Callable[[Check], Outcome]) -
     if result.at_limit is not None and run.is_free_of_limits:
         raise Departure(0, f"`{run.name}` now {run.verdict} only at a limit")
     if replayed is not None:
-        _retraced(check, run)  # the search may have found another run
+        own = _retraced(check, run)  # the search may have found another run
+        assert own.trace is not None
+        if claims_a_dead_end(own) and not is_same_dead_end(result, own.trace):
+            _confirm_dead_end(with_refined_liveness(check.model), replayed)
     return ends_at_limit or result.at_limit is not None
+
+
+def _confirm_dead_end(model: Model, result: PropertyResult) -> None:
+    """Raise Departure unless one of the goals that a run misses is out of reach."""
+    is_open = False
+    for missed in missed_goals(model, result):
+        if answer := stays_missed(model, missed):
+            return
+        is_open |= answer is None
+    if not is_open:
+        raise _way_out(result)
+    why = (
+        f"`{result.name}` {result.verdict.value} in another run, and too many states follow the "
+        "recorded one to confirm it; record it again"
+    )
+    raise Departure(0, why, status=Status.UNDECIDED)
+
+
+def _way_out(result: PropertyResult) -> Departure:
+    why = f"the goal of `{result.name}` can be reached after step {result.steps} now"
+    return Departure(0, why, trace=result.trace)
 
 
 def _searched(check: Check, run: RecordedRun, search: Callable[[Check], Outcome]) -> PropertyResult:
@@ -246,31 +280,33 @@ def _retraced(check: Check, run: RecordedRun) -> PropertyResult:
         raise Departure(0, f"the record has no trace of `{run.name}`")
     if run.endless_loop is not None:
         return _beyond_limits(check, run, run.endless_loop)
-    model = check.model
-    semantics = Semantics(model)
+    semantics = Semantics(check.model)
     result = _replayed(semantics, run)
-    if result.kind == "refines":
-        return _with_abstract_states(semantics, result)
-    if result.kind == "liveness":
-        result = _with_violated_line(semantics, result)
-        if not result.part:
-            raise Departure(0, f"this run no longer violates `{run.name}`", trace=result.trace)
-    # The record may say that a goal cannot be reached after some step. A small search tries to
-    # refute that. `is_goal` is a test on states, or None if the goal is not known.
-    is_goal = missed_goal(model, result) if result.is_blocked else None
-    blocked_states = result.trace.states[result.steps :] if result.trace else ()
-    if is_goal and is_within_reach(semantics, blocked_states, is_goal):
-        why = f"the goal of `{run.name}` can be reached after step {result.steps} now"
-        raise Departure(0, why, trace=result.trace)
-    return result
+    is_hang = result.is_blocked or result.has_fair_loop
+    hang = _as_hang(with_refined_liveness(check.model), result) if is_hang else result
+    # The line of a refinement's `hang` is a translation, which no report can show.
+    return _with_abstract_states(semantics, result) if result.kind == "refines" else hang
+
+
+def _as_hang(model: Model, result: PropertyResult) -> PropertyResult:
+    """Fill in the goal that a run misses, and why its loop is fair. Raises Departure."""
+    goals = list(missed_goals(model, result))
+    if not goals:
+        raise Departure(0, f"this run no longer violates `{result.name}`", trace=result.trace)
+    if not claims_a_dead_end(result):
+        return _with_fair_loop(Semantics(model), goals[0])
+    if hang := next((goal for goal in goals if not is_way_out_near(model, goal)), None):
+        return hang
+    raise _way_out(result)
 
 
 def _beyond_limits(check: Check, run: RecordedRun, recorded: RecordedLoop) -> PropertyResult:
     """Replay a run in the design without limits, up to its first round. Raises Departure."""
     semantics = Semantics(model_of_loop(check, run.name, recorded.highest))
     result = _replayed(semantics, run)
-    if result.kind == "liveness":
-        result = _with_violated_line(semantics, result, is_shifted=bool(recorded.growth))
+    result = next(missed_goals(semantics.model, result), result)
+    if result.part and not claims_a_dead_end(result):
+        result = _with_fair_loop(semantics, result, is_shifted=bool(recorded.growth))
     assert result.trace is not None
     is_goal = missed_goal(semantics.model, result) if result.is_blocked else None
     is_dead_end = is_goal and not is_within_reach(semantics, result.trace.states[-1:], is_goal)
@@ -348,27 +384,17 @@ def _result_at_end(
     return result if run.is_witness else evolve(result, verdict=Verdict.FAILS)
 
 
-def _with_violated_line(
+def _with_fair_loop(
     semantics: Semantics, result: PropertyResult, *, is_shifted: bool = False
 ) -> PropertyResult:
-    """Fill in the line of a liveness property that the run violates, and why its loop is fair.
-
-    `part` stays None if no line is violated. Raises Departure if the loop is not fair.
-    """
-    liveness = semantics.model.property(result.name)
+    """Fill in why the loop of a run is fair. Raises Departure if it is not."""
     trace = result.trace
-    assert isinstance(liveness, Liveness) and trace is not None
-    # A run without a loop is taken to stay in its last state for ever.
-    lasso = evolve(trace, loop=len(trace.states) - 1) if trace.loop is None else trace
-    if (violated := lasso_violates(semantics, lasso, liveness)) is None:
-        return result
-    obligation, binding = violated
-    result = evolve(result, part=obligation, binding=binding)
-    # This depends only on the verdict: `blocks` does not claim that the loop is fair.
-    if not result.has_fair_loop or result.trap is not None:  # the run of a trap has no loop
-        return result
+    assert trace is not None
+    # `_step` has tested the other states. No step is enabled here, but the design may have one.
+    if not semantics.is_within_constraint(trace.states[-1]):
+        raise Departure(0, "it ends outside the constraint now", trace=trace)
     try:
-        return evolve(result, loop_fairness=loop_fairness(semantics, lasso))
+        return evolve(result, loop_fairness=loop_fairness(semantics, as_lasso(trace)))
     except UnfairLoop:
         # In one round of a shifted loop, an instance whose argument moves on may seem starved.
         if is_shifted:

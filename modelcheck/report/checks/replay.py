@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from modelcheck.core.results.outcome import PropertyResult
 
-NOT_SEARCHED = "This verdict is the record's. `modelcheck replay` confirms it with a search."
+NOT_SEARCHED = "This verdict is the record's. `modelcheck replay` confirms it."
 
 
 def record_notes(result: PropertyResult) -> list[str]:

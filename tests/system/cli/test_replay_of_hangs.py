@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from modelcheck.explaining.diagnose import recorded_hangs
 from modelcheck.frontends.commands.replay import Replay
 from tests.command import run
 
@@ -94,3 +95,173 @@ def test_the_hang_of_a_random_run_needs_no_search(monkeypatch):
     assert replayed(SAMPLED + mend).code == 1
     ran = replayed(SAMPLED + mend.replace("  s.x :=", "  limit s.x < 2\n  s.x :="))
     assert ran.code == 1 and "only at a limit" in ran.out
+
+
+QUITTING = """\
+protocol Quitting
+state
+  s
+    done: set of 0..1 = {{}}
+    lost: bool = false
+    quit: bool = false
+fair action quit
+  when s.lost and not s.quit
+  s.quit := true
+fair action first
+  when 0 not in s.done and not s.quit
+  s.done += 0
+fair action second
+  when 1 not in s.done and not s.lost
+  s.done += 1
+fair action lose
+  when 1 not in s.done and not s.lost
+  s.lost := true
+stops when true
+liveness Done
+{lines}
+check c
+  expect Done blocks
+"""
+
+
+@pytest.mark.parametrize(
+    "lines",
+    [
+        "  eventually 0 in s.done\n  eventually 1 in s.done",
+        "  forall n in 0..1: eventually n in s.done",
+    ],
+    ids=["lines", "forall"],
+)
+def test_a_blocked_run_may_go_on_to_miss_a_goal_that_was_within_reach(lines):
+    """`lose` blocks the second goal, and the recorded run then quits before it meets the first."""
+    record(QUITTING.format(lines=lines))
+    assert run("replay", "counterexamples").code == 0
+    (path,) = Path("counterexamples").rglob("*.json")
+    shown = run("trace", str(path))
+    assert shown.code == 0 and "quit" in shown.out
+
+
+def test_a_run_that_the_constraint_cuts_off_is_no_hang():
+    record(SAMPLED)
+    ran = replayed(SAMPLED + "  constraint s.x < 2\n")
+    assert ran.code == 1 and "outside the constraint" in ran.out
+
+
+REFINING = """\
+protocol Refining
+import "./spec.model" (Spec)
+state
+  s
+    x: 0..3 = 0
+    y: 0..2 = 0
+fair action up
+  when s.x < 3 and s.y == 0
+  s.x += 1
+fair action go_wrong(to in 1..2)
+  when s.x == 0 and s.y == 0
+  s.y := to
+stops when true
+refines Spec with (world.n = s.x) and its liveness
+check c
+  expect Spec blocks
+"""
+
+
+@pytest.mark.parametrize(
+    ("recorded", "reason"),
+    [
+        (REFINING, "can be reached after step 1 now"),
+        (
+            REFINING.replace("blocks", "livelocks") + "action push\n  when s.x < 3\n  s.x += 1\n",
+            "its loop is not fair any more",
+        ),
+    ],
+    ids=["blocks", "livelocks"],
+)
+def test_a_mended_hang_of_a_refinement_fails_although_another_one_remains(recorded, reason):
+    Path("spec.model").write_text(SPEC, "utf-8")
+    record(recorded)
+    assert replayed(recorded).code == 0
+    ran = replayed(recorded + "fair action mend\n  when s.y == 1\n  s.y := 0\n")
+    assert ran.code == 1 and reason in ran.out
+
+
+LONG = """\
+protocol Long
+state
+  s
+    x: 0..3 = 0
+    waited: 0..1500 = 0
+fair action start
+  when s.x == 0
+  s.x := 1
+fair action go_wrong(to in {wrong})
+  when s.x == 0
+  s.x := to
+stops when true
+liveness Done
+  eventually s.x == 1
+check c
+  expect Done blocks
+"""
+
+WAIT = "fair action wait\n  when s.x == 3 and s.waited < 1500\n  s.waited += 1\n"
+
+
+def mend_after(steps):
+    return f"fair action mend\n  when s.waited == {steps}\n  s.x := 1\n"
+
+
+def test_a_distant_goal_counts_if_the_search_finds_another_run():
+    record(LONG.format(wrong="3..3") + WAIT)
+    wider = LONG.format(wrong="2..3") + WAIT
+    assert replayed(wider).code == 0
+    ran = replayed(wider + mend_after(1500))
+    assert ran.code == 1 and "can be reached after step 1 now" in ran.out
+
+
+def test_a_run_with_too_many_states_after_it_needs_the_search_or_a_proof(monkeypatch):
+    monkeypatch.setattr(recorded_hangs, "MOST_STATES", 600)
+    never = "fair action mend\n  when s.waited == 1499 and s.waited * s.x == 7\n  s.x := 1\n"
+    record(LONG.format(wrong="3..3") + WAIT + never)
+    assert run("replay", "counterexamples").code == 0
+    wider = LONG.format(wrong="2..3") + WAIT
+    assert replayed(wider).code == 0
+    ran = replayed(wider + mend_after(1500))
+    assert ran.code == 3 and "UNDECIDED" in ran.out and "record it again" in ran.out
+
+
+TRAPPED = """\
+protocol Trapped
+param MAX: int = 2
+state
+  s
+    n: int = 0
+    done: bool = false
+    wedged: 0..2 = 0
+fair action tick
+  limit s.n < MAX
+  s.n += 1
+fair action finish
+  when s.wedged == 0 and s.n >= 1
+  s.done := true
+action reset
+  s.wedged := 0
+fault wedge(to in 1..2) at most 1
+  s.wedged := to
+stops when true
+liveness Done
+  eventually s.done
+check c
+  expect Done livelocks
+"""
+
+
+def test_a_trap_of_the_fair_actions_fails_if_a_fair_action_now_leaves_it():
+    record(TRAPPED)
+    (path,) = Path("counterexamples").rglob("*.json")
+    assert '"trap"' in path.read_text("utf-8") and replayed(TRAPPED).code == 0
+    mend = "fair action mend\n  when s.wedged == {}\n  s.wedged := 0\n"
+    assert replayed(TRAPPED + mend.format(2)).code == 0
+    ran = replayed(TRAPPED + mend.format(1))
+    assert ran.code == 1 and "can be reached" in ran.out
