@@ -112,3 +112,10 @@ def test_a_failed_proof_has_its_pages(pytester: pytest.Pytester) -> None:
         "proof",
         "induction",
     ]
+
+
+@pytest.mark.nightly
+def test_an_interruption_during_collection_is_no_internal_error(project):
+    project.makepyfile(test_interrupted="raise KeyboardInterrupt")
+    run = project.runpytest_subprocess("-Werror", "--modelcheck-html=report")
+    assert run.ret == pytest.ExitCode.INTERRUPTED
