@@ -54,8 +54,7 @@ def _frozen_guards(outcome: Outcome, deadline: Deadline) -> Advice | None:
         return None
     from modelcheck.checking.hangs.traps.find import frozen_guards
 
-    model = outcome.check.model
-    traps = {result.name: frozen_guards(model, result, deadline) for result in blocked}
+    traps = {result.name: frozen_guards(outcome, result, deadline) for result in blocked}
     found = {name: trap for name, trap in traps.items() if trap is not None}
     return Advice(frozen_guards=found) if found else None
 

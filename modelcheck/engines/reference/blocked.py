@@ -46,7 +46,8 @@ def predicate(terms: Sequence[Term], names: dict[str, Value]) -> Goal:
 
 def violated_obligation(prop: Liveness, result: PropertyResult) -> Obligation | None:
     """Return the line of a liveness property that is violated: the one found, or the only one."""
-    for obligation in prop.obligations:
+    # The lines that a refinement claims have the same span if they are from the same template.
+    for obligation in sorted(prop.obligations, key=lambda line: line is not result.part):
         if result.part is not None and result.part.span == obligation.span:
             return obligation
     return prop.obligations[0] if len(prop.obligations) == 1 else None
@@ -93,11 +94,15 @@ def is_within_reach(semantics: Semantics, starts: Sequence[State], is_goal: Goal
 def can_reach_goal(
     semantics: Semantics, starts: Sequence[State], is_goal: Goal, most: int = _MOST_STATES
 ) -> bool | None:
-    """Return whether actions alone lead to a goal; None if `most` states do not tell."""
+    """Return whether actions alone lead to a goal; None if `most` states do not tell.
+
+    They do not if the constraint has cut off what follows one of them.
+    """
     nearby = Nearby(starts, partial(_action_steps, semantics, excluded=()))
     if any(is_goal(state) for state, _ in islice(nearby, most)):
         return True
-    return None if len(nearby.numbers) > most else False
+    is_whole = len(nearby.numbers) <= most
+    return False if is_whole and all(map(semantics.is_within_constraint, nearby.numbers)) else None
 
 
 class PointOfNoReturn(NamedTuple):

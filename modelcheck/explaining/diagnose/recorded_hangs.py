@@ -3,7 +3,7 @@
 A record names neither the line of its property nor the values of the `forall` variables, and its
 run may miss several goals. So each of them is tried, and one that is still missed is enough.
 
-Every `model` here has `with_refined_liveness`.
+Every model here has `with_refined_liveness`.
 """
 
 from __future__ import annotations
@@ -12,10 +12,11 @@ from collections.abc import Iterator
 
 from attrs import evolve
 
-from modelcheck.checking.hangs.traps.find import frozen_guards
+from modelcheck.checking.hangs.limit_marks import marked_in
+from modelcheck.checking.hangs.traps.find import FoundTrap, find_trap
 from modelcheck.core.model.model import Liveness, Model
 from modelcheck.core.model.values import State
-from modelcheck.core.results.outcome import PropertyResult, Verdict
+from modelcheck.core.results.outcome import Outcome, PropertyResult
 from modelcheck.core.results.trace import Trace
 from modelcheck.engines.reference.blocked import Goal, can_reach_goal, missed_goal
 from modelcheck.engines.reference.lasso import lasso_violations
@@ -61,13 +62,23 @@ def is_way_out_near(model: Model, missed: PropertyResult) -> bool:
     return bool(can_reach_goal(*_question(model, missed)))
 
 
-def stays_missed(model: Model, missed: PropertyResult) -> bool | None:
-    """Decide whether one of the `missed_goals` is out of reach; None if that is too hard."""
-    semantics, starts, is_goal = _question(model, missed)
-    if (is_reached := can_reach_goal(semantics, starts, is_goal, MOST_STATES)) is not None:
-        return not is_reached
-    blocked = missed if missed.is_blocked else evolve(missed, verdict=Verdict.BLOCKS)
-    return True if frozen_guards(semantics.model, blocked, Deadline()) else None
+def stays_missed(searched: Outcome, missed: PropertyResult, *, without_limits: bool) -> bool | None:
+    """Decide whether one of the `missed_goals` is out of reach; None if that is too hard.
+
+    without_limits  true if it has to be so for all values of the limits
+    """
+    model = searched.check.model
+    is_reached = can_reach_goal(*_question(model, missed), MOST_STATES)
+    if is_reached:
+        return False
+    if is_reached is not None and not (without_limits and marked_in(model, missed).at_limit):
+        return True
+    found = find_trap(searched, missed, Deadline())
+    if not isinstance(found, FoundTrap) or (missed.is_blocked and found.trap.unfair):
+        return None
+    assert missed.trace is not None
+    # The trap may lie at the end of a longer run, which says nothing about this one.
+    return True if found.since <= len(missed.trace.steps) else None
 
 
 def _question(model: Model, missed: PropertyResult) -> tuple[Semantics, tuple[State, ...], Goal]:

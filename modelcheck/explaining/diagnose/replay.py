@@ -135,10 +135,12 @@ def follow(check: Check, run: RecordedRun, search: Callable[[Check], Outcome]) -
     replayed = _replayed(Semantics(check.model), run) if run.trace else None
     if replayed is not None and replayed.kind not in _SEARCHED:
         return False
+    searched = None
     if replayed is not None and replayed.kind == "liveness" and replayed.verdict is Verdict.FAILS:
         result = marked_in(check.model, _retraced(check, run))
     else:
-        result = _searched(check, run, search)
+        searched = _searched(check, run, search)
+        result = searched[run.name]
     # A hang beyond the limits confirms one that may have been recorded at a limit, under either
     # name.
     may_be_at_limit = run.verdict in ("blocks", "livelocks") and not run.is_free_of_limits
@@ -154,26 +156,27 @@ def follow(check: Check, run: RecordedRun, search: Callable[[Check], Outcome]) -
         raise Departure(0, f"`{run.name}` {now}; the record says `{run.verdict}`")
     if result.at_limit is not None and run.is_free_of_limits:
         raise Departure(0, f"`{run.name}` now {run.verdict} only at a limit")
-    if replayed is not None:
-        own = _retraced(check, run)  # the search may have found another run
-        assert own.trace is not None
-        if claims_a_dead_end(own) and not is_same_dead_end(result, own.trace):
-            _confirm_dead_end(with_refined_liveness(check.model), replayed)
+    if replayed is not None and searched is not None:
+        _retraced(check, run)  # the search may have found another run
+        assert replayed.trace is not None
+        if claims_a_dead_end(replayed) and not is_same_dead_end(result, replayed.trace):
+            searched = evolve(searched, check=check.with_model(with_refined_liveness))
+            _confirm_dead_end(searched, replayed, without_limits=run.is_free_of_limits)
     return ends_at_limit or result.at_limit is not None
 
 
-def _confirm_dead_end(model: Model, result: PropertyResult) -> None:
+def _confirm_dead_end(searched: Outcome, result: PropertyResult, *, without_limits: bool) -> None:
     """Raise Departure unless one of the goals that a run misses is out of reach."""
     is_open = False
-    for missed in missed_goals(model, result):
-        if answer := stays_missed(model, missed):
+    for missed in missed_goals(searched.check.model, result):
+        if answer := stays_missed(searched, missed, without_limits=without_limits):
             return
         is_open |= answer is None
     if not is_open:
         raise _way_out(result)
     why = (
-        f"`{result.name}` {result.verdict.value} in another run, and too many states follow the "
-        "recorded one to confirm it; record it again"
+        f"`{result.name}` {result.verdict.value} in another run, but the recorded one cannot be "
+        "confirmed; record it again"
     )
     raise Departure(0, why, status=Status.UNDECIDED)
 
@@ -183,9 +186,10 @@ def _way_out(result: PropertyResult) -> Departure:
     return Departure(0, why, trace=result.trace)
 
 
-def _searched(check: Check, run: RecordedRun, search: Callable[[Check], Outcome]) -> PropertyResult:
+def _searched(check: Check, run: RecordedRun, search: Callable[[Check], Outcome]) -> Outcome:
     """Search for today's verdict on the property of a recorded run. Raises Departure."""
-    result = next((result for result in search(check).results if result.name == run.name), None)
+    outcome = search(check)
+    result = next((result for result in outcome.results if result.name == run.name), None)
     if result is None:
         raise Departure(0, f"the check no longer includes `{run.name}`")
     if result.kind == "liveness" and result.verdict is Verdict.FAILS:
@@ -193,8 +197,8 @@ def _searched(check: Check, run: RecordedRun, search: Callable[[Check], Outcome]
         match run.verdict:
             case "blocks" | "livelocks" as kind:
                 expected = ExpectProperty(run.name, kind)
-                return search(evolve(check, expectations=(expected,)))[run.name]
-    return result
+                return search(evolve(check, expectations=(expected,)))
+    return outcome
 
 
 def open_run(check: Check, run: RecordedRun) -> Opened:

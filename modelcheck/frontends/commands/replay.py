@@ -3,15 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from functools import cache
+from contextlib import suppress
+from functools import cache, partial
 from pathlib import Path
 
 from attrs import evolve, field
 
 from modelcheck.checking.options import CheckOptions
 from modelcheck.core.model.model import Check, sampling_of
+from modelcheck.core.model.settings import Settings
 from modelcheck.core.results.outcome import Outcome
 from modelcheck.core.results.recorded import Recorded, RecordedRun
+from modelcheck.core.results.result import Status
 from modelcheck.explaining.diagnose.replay import Departure, ReplayResult, open_run
 from modelcheck.frontends.commands.check_reporter import terminal_runner
 from modelcheck.frontends.commands.console import Console
@@ -20,6 +23,7 @@ from modelcheck.frontends.commands.replay_report import replay_report
 from modelcheck.frontends.running.records import confirm_run, file_of, read_record, record_paths
 from modelcheck.language.loading import loader
 from modelcheck.language.loading.file import File
+from modelcheck.support.diagnostics import SpecError
 from modelcheck.support.lazy_attrs import define
 
 
@@ -47,14 +51,28 @@ class Replay:
     def _follow(self, recorded: Recorded, path: Path) -> ReplayResult:
         at = None
         try:
-            check = file_of(recorded, path, self._load)[recorded.check]
+            file = file_of(recorded, path, self._load)
+            check = file[recorded.check]
             at = check.span
             sized = self._sized(check)
-            runs = recorded.runs
-            at_limit = [run.name for run in runs if confirm_run(sized(run), run, self._search)]
+            at_limit = [run.name for run in recorded.runs if self._confirm(file, sized(run), run)]
         except Departure as departure:
             return ReplayResult(recorded, at, departure)
         return ReplayResult(recorded, at, at_limit=frozenset(at_limit))
+
+    def _confirm(self, file: File, check: Check, run: RecordedRun) -> bool:
+        """Call `confirm_run`, if necessary again without the faults."""
+        search = partial(self._search, traced=(run.name,))  # to compare with the recorded trace
+        try:
+            return confirm_run(check, run, search)
+        except Departure as departure:
+            has_faults = any(action.fault for action in check.model.actions)
+            if departure.status is Status.UNDECIDED and has_faults:
+                # `record` prefers a run without faults, which only a search without them finds.
+                with suppress(Departure, SpecError):
+                    check = file.instance(check.name, Settings(other_faults=False))
+                    return confirm_run(self._sized(check)(run), run, search)
+            raise
 
     def _sized(self, check: Check) -> Callable[[RecordedRun], Check]:
         """Return, for a recorded run, the check with the bounds that its trace needs."""
@@ -66,8 +84,9 @@ class Replay:
         models = {result.name: result.covered_model for result in outcome.results}
         return lambda run: evolve(outcome.check, model=models.get(run.name) or outcome.check.model)
 
-    def _search(self, check: Check) -> Outcome:
+    def _search(self, check: Check, traced: tuple[str, ...] | None = None) -> Outcome:
         """Search a check. Raise on an interrupt, so that it is not taken for a changed verdict."""
-        outcome = terminal_runner(self.options, self.out).explore(check, unexpected_only=True)
+        runner = terminal_runner(self.options, self.out)
+        outcome = runner.explore(check, unexpected_only=True, traced=traced)
         interruption.leave()
         return outcome

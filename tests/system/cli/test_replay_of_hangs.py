@@ -89,7 +89,7 @@ def test_a_step_that_a_specification_now_allows_fails_although_its_liveness_is_v
 def test_the_hang_of_a_random_run_needs_no_search(monkeypatch):
     """Such a check is usually too large for one."""
     record(SAMPLED)
-    monkeypatch.setattr(Replay, "_search", lambda *_: pytest.fail("a search"))
+    monkeypatch.setattr(Replay, "_search", lambda *_, **__: pytest.fail("a search"))
     assert "Done fails, as recorded" in replayed(SAMPLED).out
     mend = "fair action mend\n  when s.x > 1\n  s.x := 1\n"
     assert replayed(SAMPLED + mend).code == 1
@@ -220,11 +220,9 @@ def test_a_distant_goal_counts_if_the_search_finds_another_run():
     assert ran.code == 1 and "can be reached after step 1 now" in ran.out
 
 
-def test_a_run_with_too_many_states_after_it_needs_the_search_or_a_proof(monkeypatch):
+def test_a_run_with_too_many_states_after_it_needs_a_proof(monkeypatch):
     monkeypatch.setattr(recorded_hangs, "MOST_STATES", 600)
-    never = "fair action mend\n  when s.waited == 1499 and s.waited * s.x == 7\n  s.x := 1\n"
-    record(LONG.format(wrong="3..3") + WAIT + never)
-    assert run("replay", "counterexamples").code == 0
+    record(LONG.format(wrong="3..3") + WAIT)
     wider = LONG.format(wrong="2..3") + WAIT
     assert replayed(wider).code == 0
     ran = replayed(wider + mend_after(1500))
@@ -265,3 +263,115 @@ def test_a_trap_of_the_fair_actions_fails_if_a_fair_action_now_leaves_it():
     assert replayed(TRAPPED + mend.format(2)).code == 0
     ran = replayed(TRAPPED + mend.format(1))
     assert ran.code == 1 and "can be reached" in ran.out
+
+
+CRASHING = """\
+protocol Crashing
+state
+  s
+    x: 0..3 = 0
+    a: 0..1000 = 0
+    b: 0..1000 = 0
+fair action begin
+  when s.x == 0
+  s.x := 1
+fair action finish
+  when s.x == 1 or s.a > s.b
+  s.x := 3
+fair action go_wrong
+  when s.x == 1
+  s.x := 2
+fault crash at most 1
+  when s.x == 0
+  s.x := 2
+fair action wait
+  when s.x == 2 and s.a < 1000 and s.b < 1000
+  s.a += 1
+  s.b += 1
+stops when true
+liveness Done
+  eventually s.x == 3
+check c
+  expect Done blocks
+"""
+
+
+def test_a_run_without_faults_replays_although_the_shortest_one_has_a_fault(monkeypatch):
+    monkeypatch.setattr(recorded_hangs, "MOST_STATES", 600)
+    record(CRASHING)
+    (path,) = Path("counterexamples").rglob("*.json")
+    assert "go_wrong" in path.read_text("utf-8")
+    assert replayed(CRASHING).code == 0
+
+
+JOBS = """\
+protocol Spec
+template Job()
+  state
+    j
+      done: bool = false
+  fair action finish
+    when not j.done
+    j.done := true
+  liveness Finishes
+    eventually j.done
+use Job() as a
+use Job() as b
+stops when true
+"""
+
+LOSING = """\
+protocol Losing
+import "./spec.model" (Spec)
+state
+  s
+    a: bool = false
+    b: bool = false
+    lost: bool = false
+fair action first
+  when not s.a
+  s.a := true
+fair action second
+  when not s.b and not s.lost
+  s.b := true
+fair action lose
+  when not s.b and not s.lost
+  s.lost := true
+stops when true
+refines Spec with (a.done = s.a, b.done = s.b) and its liveness
+check c
+  expect Spec blocks
+"""
+
+
+def test_the_goals_of_two_uses_of_a_template_are_told_apart():
+    Path("spec.model").write_text(JOBS, "utf-8")
+    record(LOSING)
+    assert replayed(LOSING).code == 0
+
+
+COUNTING = FORK.replace("    x: int = 0\n", "    x: int = 0\n    n: int = 0\n")
+POSSIBLE = COUNTING.replace("liveness Done\n  eventually", "always possible Done\n ").replace(
+    "blocks", "fails"
+)
+MEND = "fair action mend\n  when s.x == 2 and s.n == 3\n  s.x := 1\n"
+COUNT = "fair action step\n  when s.x == 2 and s.n < 3\n{}  s.n += 1\n"
+
+
+@pytest.mark.parametrize(
+    ("recorded", "cut"),
+    [
+        (POSSIBLE, "  constraint s.n < 2\n" + COUNT.format("")),
+        (COUNTING, COUNT.format("  limit s.n < 2\n")),
+    ],
+    ids=["constraint", "limit"],
+)
+def test_a_way_out_that_is_cut_off_does_not_confirm_a_record(recorded, cut):
+    record(recorded)
+    assert replayed(recorded + cut + MEND).code == 3
+
+
+def test_a_limit_that_cannot_help_leaves_a_record_valid():
+    record(COUNTING.replace("to in 2..3", "to in 3..3"))
+    tick = "fair action tick\n  when s.x == 3\n  limit s.n < 2\n  s.n += 1\n"
+    assert replayed(COUNTING + tick).code == 0

@@ -89,11 +89,12 @@ class NoTrap:
 
 
 @deep_recursion()
-def frozen_guards(model: Model, result: PropertyResult, deadline: Deadline) -> Trap | None:
+def frozen_guards(outcome: Outcome, result: PropertyResult, deadline: Deadline) -> Trap | None:
     """Explain a blocked goal that relies on no limit; None if no trap is found with little work.
 
     The trap is about the last state of the result's trace, so continue that to its end first.
     """
+    model = outcome.check.model
     if not result.is_blocked or _obstacle(model, result) is not None:
         return None
     assert result.trace is not None
