@@ -54,10 +54,12 @@ def with_refinements(outcome: Outcome, examined: Outcome) -> Outcome:
 
 def _refinements(outcome: Outcome) -> dict[str, Refinement]:
     model = outcome.check.model
+    # An outcome may have the result of only one property: see `traps/other_hangs.py`.
     return {
-        prop.name: prop
-        for prop in model.properties
-        if isinstance(prop, Refinement) and has_verdict_on_goals(model, outcome[prop.name])
+        result.name: prop
+        for result in outcome.results
+        if isinstance(prop := model.find_property(result.name), Refinement)
+        and has_verdict_on_goals(model, result)
     }
 
 

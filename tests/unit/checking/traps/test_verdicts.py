@@ -153,6 +153,19 @@ def test_an_action_that_can_affect_the_goal_is_related(more: str) -> None:
     assert not unrelated_actions(load(design(COUNT + FLICKER + more, state=BESIDE))["c"].model, "L")
 
 
+def test_a_refinement_may_stand_beside_a_hang_at_two_limits(tmp_path) -> None:
+    spec = "protocol Spec\nstate\n  w\n    done: bool = false\naction end\n  w.done := true\n"
+    (tmp_path / "spec.model").write_text(spec, "utf-8")
+    retry = "fair action retry\n  limit s.tries < MAX\n  s.tries += 1\n"
+    text = design(
+        f"{COUNT}{retry}{finish('s.tries >= 3')}refines Spec with (w.done = s.done)\n",
+        state="n: int = 0; tries: int = 0",
+        head='import "./spec.model" (Spec)\nparam MAX: int = 2',
+    )
+    outcome = plain_search(load(text, str(tmp_path / "m.model"))["c"], loops_of=())
+    assert not outcome["L"].is_refuted and outcome["Spec"].verdict is Verdict.HOLDS
+
+
 def test_an_action_that_shares_the_fairness_of_a_helper_is_related() -> None:
     actions = COUNT.removeprefix("fair ") + finish("true", "action finish")
     assert not unrelated_actions(
