@@ -123,6 +123,7 @@ def test_four_in_five_live_goals_pass_and_no_violated_one() -> None:
 
 
 @pytest.mark.release
+@pytest.mark.timeout(2400)
 def test_designs_with_each_feature_get_both_verdicts() -> None:
     counts = examine_all(range(100, 500))
     rare = ("endless fault", "ghost limit", "one of", "per", "process", "purge", "three nodes")
