@@ -72,12 +72,14 @@ def copied(paths: Iterable[Path | str]) -> list[str]:
 def lines(text: str) -> set[str]:
     """The lines of the reports in a text, without their alignment.
 
-    The report of a whole file differs from those of its checks in three ways, which are ignored: it
-    repeats its failures at the end, omits inherited settings, and names all limits in one line.
+    The report of a whole file differs from those of its checks in four ways, which are ignored: it
+    repeats its failures at the end, omits inherited settings, names all limits in one line, and
+    says which check a note on sampled liveness is about.
     """
     text = re.sub(r"(?m)^FAILED .*", "", text)
     text = re.sub(r"(?m)^((?:PASS|XFAIL|FAIL|UNDECIDED) +\S+ +\S.*?)  .*", r"\1", text)
     text = re.sub(r"checked only within the limits? (.*)", lambda m: m[1].replace(", ", "\n"), text)
+    text = re.sub(r"(?m)^in \w+, (?=`\S+` is sampled)", "", text)
     unaligned = (" ".join(line.split()) for line in text.splitlines())
     return {line for line in unaligned if not FRAME.fullmatch(line)}
 
