@@ -12,6 +12,7 @@ from urllib.parse import urlencode
 
 import pytest
 
+from modelcheck.checking import too_large
 from modelcheck.checking.options import CheckOptions
 from modelcheck.frontends.commands.browse import Browsing
 from modelcheck.frontends.commands.console import Console
@@ -67,6 +68,31 @@ check it
   expect holds
 """
 
+LIMITS = """\
+protocol Limits
+param UP: bool = true
+state
+  s
+    a: int = 0
+    b: int = 0
+action up
+  when UP
+  limit s.a < 2
+  s.a += 1
+action down
+  when not UP
+  limit s.b < 2
+  s.b += 1
+stops when true
+invariant Small
+  s.a + s.b < 9
+check one
+  expect holds
+check two
+  UP = false
+  expect holds
+"""
+
 # A page shows the run in place of its command. It is about one check, so it counts what that one
 # assumes, and does not say which other checks do.
 _COUNTED = re.compile(r"`--stats`|^reproduce:|^to (see|look)")
@@ -95,7 +121,10 @@ def printed(out: str) -> tuple[dict[str, str], dict[str, list[str]]]:
     for word, name, below in re.findall(rf"(?m)^({'|'.join(WORDS)}) +(\w+) .*((?:\n  .*)*)", out):
         statuses[name] = WORDS[word]
         notes[name] = [line.strip().removeprefix("note: ") for line in below.splitlines()]
-    notes[""] += re.findall(r"(?m)^(?:assumed|checked only|also, with)\b.*", out)
+    for line in re.findall(r"(?m)^(?:assumed|checked only|also, with)\b.*", out):
+        # The terminal has the limits of all checks in one line, and a page those of its own check.
+        is_joined = line.startswith("checked only within the limits")
+        notes[""] += re.split(r"s (?=`)|(?<=`), ", line) if is_joined else [line]
     return statuses, notes
 
 
@@ -156,16 +185,21 @@ def compare(model: Path, folder: Path) -> int:
 
 
 @pytest.mark.ci_cases(1)
-@pytest.mark.parametrize("text", [SEATS, VACUOUS, COUNTER, TOKENS], ids=lambda t: t.split()[1])
+@pytest.mark.parametrize(
+    "text", [SEATS, VACUOUS, COUNTER, TOKENS, LIMITS], ids=lambda t: t.split()[1]
+)
 def test_the_pages_of_each_kind_of_result_say_what_the_terminal_does(text: str, here: Path):
     Path("it.model").write_text(text, "utf-8")
     assert compare(Path("it.model"), here / "report") == len(re.findall("\n(check|proof) ", text))
 
 
 @pytest.mark.release
+@pytest.mark.timeout(1800)
 @pytest.mark.parametrize("model", sorted(CASES.rglob("*.model")), ids=lambda path: path.stem)
 def test_the_pages_of_every_case_say_what_the_terminal_does(model, tmp_path, monkeypatch):
     monkeypatch.chdir(model.parent)
+    # Else the load of the machine decides which smaller instances each of the two runs tries.
+    monkeypatch.setattr(too_large, "_MIN_SECONDS", 60)
     compare(Path(model.name), tmp_path)
 
 
