@@ -23,6 +23,7 @@ class RaftAdapter(Cluster):
 
     weights: ClassVar = {"deliver": 12, "tick": 3, "restart": 0.3}
     begin_read = end_read = None  # PySyncObj has no ReadIndex
+    early_timeout = None  # in the checks that we follow, `time_out` may come at any moment
     discard = drop = None  # a message that is lost or ignored just stays in the model's network
 
     def __init__(self, restarts=True, match_index=True, patched=False):
