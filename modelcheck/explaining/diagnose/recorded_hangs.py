@@ -16,7 +16,7 @@ from modelcheck.checking.hangs.limit_marks import marked_in
 from modelcheck.checking.hangs.traps.find import FoundTrap, find_trap
 from modelcheck.core.model.model import Liveness, Model
 from modelcheck.core.model.values import State
-from modelcheck.core.results.outcome import Outcome, PropertyResult
+from modelcheck.core.results.outcome import Outcome, PropertyResult, Verdict
 from modelcheck.core.results.trace import Trace
 from modelcheck.engines.reference.blocked import Goal, can_reach_goal, missed_goal
 from modelcheck.engines.reference.lasso import lasso_violations
@@ -67,18 +67,24 @@ def stays_missed(searched: Outcome, missed: PropertyResult, *, without_limits: b
 
     without_limits  true if it has to be so for all values of the limits
     """
-    model = searched.check.model
-    is_reached = can_reach_goal(*_question(model, missed), MOST_STATES)
+    semantics, starts, is_goal = _question(searched.check.model, missed)
+    is_reached = can_reach_goal(semantics, starts, is_goal, MOST_STATES)
     if is_reached:
         return False
-    if is_reached is not None and not (without_limits and marked_in(model, missed).at_limit):
+    # The marks and the proof are about the last state, and the claim is about the first dead one.
+    assert missed.trace is not None
+    end = _first_dead_state(missed)
+    missed = evolve(missed, trace=Trace(missed.trace.states[: end + 1], missed.trace.steps[:end]))
+    # For a blocked goal, the marks look at all that follows.
+    blocked = missed if missed.is_blocked else evolve(missed, verdict=Verdict.BLOCKS)
+    needs_proof = without_limits and marked_in(semantics.model, blocked).at_limit is not None
+    if is_reached is not None and not needs_proof:
         return True
     found = find_trap(searched, missed, Deadline())
     if not isinstance(found, FoundTrap) or (missed.is_blocked and found.trap.unfair):
         return None
-    assert missed.trace is not None
     # The trap may lie at the end of a longer run, which says nothing about this one.
-    return True if found.since <= len(missed.trace.steps) else None
+    return True if found.since <= end else None
 
 
 def _question(model: Model, missed: PropertyResult) -> tuple[Semantics, tuple[State, ...], Goal]:

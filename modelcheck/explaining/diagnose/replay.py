@@ -153,7 +153,8 @@ def follow(check: Check, run: RecordedRun, search: Callable[[Check], Outcome]) -
     if result.verdict.value != run.verdict and not is_confirmed:
         is_sampled = result.verdict is Verdict.SAMPLED
         now = "is now sampled" if is_sampled else f"now {result.verdict.value}"
-        raise Departure(0, f"`{run.name}` {now}; the record says `{run.verdict}`")
+        status = Status.UNDECIDED if result.stop_reasons else Status.FAIL
+        raise Departure(0, f"`{run.name}` {now}; the record says `{run.verdict}`", status=status)
     if result.at_limit is not None and run.is_free_of_limits:
         raise Departure(0, f"`{run.name}` now {run.verdict} only at a limit")
     if replayed is not None and searched is not None:

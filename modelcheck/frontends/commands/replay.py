@@ -50,15 +50,24 @@ class Replay:
 
     def _follow(self, recorded: Recorded, path: Path) -> ReplayResult:
         at = None
+        at_limit = set[str]()
+        unconfirmed = None
         try:
             file = file_of(recorded, path, self._load)
             check = file[recorded.check]
             at = check.span
             sized = self._sized(check)
-            at_limit = [run.name for run in recorded.runs if self._confirm(file, sized(run), run)]
+            for run in recorded.runs:
+                try:
+                    if self._confirm(file, sized(run), run):
+                        at_limit.add(run.name)
+                except Departure as departure:
+                    if departure.status is Status.FAIL:
+                        raise
+                    unconfirmed = unconfirmed or departure  # a later run may still fail
         except Departure as departure:
             return ReplayResult(recorded, at, departure)
-        return ReplayResult(recorded, at, at_limit=frozenset(at_limit))
+        return ReplayResult(recorded, at, unconfirmed, frozenset(at_limit))
 
     def _confirm(self, file: File, check: Check, run: RecordedRun) -> bool:
         """Call `confirm_run`, if necessary again without the faults."""

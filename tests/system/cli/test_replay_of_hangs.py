@@ -7,7 +7,9 @@ from pathlib import Path
 import pytest
 
 from modelcheck.explaining.diagnose import recorded_hangs
+from modelcheck.frontends.commands.check_reporter import terminal_runner
 from modelcheck.frontends.commands.replay import Replay
+from modelcheck.support.limits import Limits
 from tests.command import run
 
 pytestmark = pytest.mark.usefixtures("here")
@@ -296,6 +298,30 @@ check c
 """
 
 
+def test_a_trap_of_the_fair_actions_is_not_confirmed_by_a_limit_behind_it():
+    record(TRAPPED)
+    mend = "fair action mend\n  when s.wedged == 1 and s.n >= 4\n  s.wedged := 0\n"
+    assert replayed(TRAPPED.replace("int = 2", "int = 3") + mend).code == 3
+
+
+def test_the_run_that_the_search_finds_needs_no_proof(monkeypatch):
+    monkeypatch.setattr(recorded_hangs, "MOST_STATES", 600)
+    text = CRASHING.replace("fault crash at most 1\n  when s.x == 0\n  s.x := 2\n", "")
+    record(text)
+    assert replayed(text).code == 0
+
+
+def test_a_search_that_is_stopped_refutes_no_record(monkeypatch):
+    record(CRASHING)
+
+    def stopping(options, out):
+        return terminal_runner(options.with_search(limits=Limits(states=1)), out)
+
+    monkeypatch.setattr("modelcheck.frontends.commands.replay.terminal_runner", stopping)
+    ran = replayed(CRASHING)
+    assert ran.code == 3 and "UNDECIDED" in ran.out
+
+
 def test_a_run_without_faults_replays_although_the_shortest_one_has_a_fault(monkeypatch):
     monkeypatch.setattr(recorded_hangs, "MOST_STATES", 600)
     record(CRASHING)
@@ -375,3 +401,14 @@ def test_a_limit_that_cannot_help_leaves_a_record_valid():
     record(COUNTING.replace("to in 2..3", "to in 3..3"))
     tick = "fair action tick\n  when s.x == 3\n  limit s.n < 2\n  s.n += 1\n"
     assert replayed(COUNTING + tick).code == 0
+
+
+def test_a_trace_that_fails_outranks_one_that_is_not_confirmed():
+    two = COUNTING.replace(
+        "check c\n", "liveness Late\n  eventually s.x != 3 and s.x != 0\ncheck c\n"
+    )
+    two += "  expect Late blocks\n"
+    record(two)
+    cut = COUNT.format("  limit s.n < 2\n") + MEND
+    assert replayed(two + cut).code == 3
+    assert replayed(two + cut + "fair action help\n  when s.x == 3\n  s.x := 4\n").code == 1
