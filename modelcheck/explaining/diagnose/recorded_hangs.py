@@ -3,7 +3,7 @@
 A record names neither the line of its property nor the values of the `forall` variables, and its
 run may miss several goals. So each of them is tried, and one that is still missed is enough.
 
-Every model here has `with_refined_liveness`.
+Callers pass the model through `with_refined_liveness`, so a refinement needs no case of its own.
 """
 
 from __future__ import annotations
@@ -71,11 +71,11 @@ def stays_missed(searched: Outcome, missed: PropertyResult, *, without_limits: b
     is_reached = can_reach_goal(semantics, starts, is_goal, MOST_STATES)
     if is_reached:
         return False
-    # The marks and the proof are about the last state, and the claim is about the first dead one.
+    # `marked_in` and `find_trap` examine the last state, so cut the trace where the hang begins.
     assert missed.trace is not None
     end = _first_dead_state(missed)
     missed = evolve(missed, trace=Trace(missed.trace.states[: end + 1], missed.trace.steps[:end]))
-    # For a blocked goal, the marks look at all that follows.
+    # `marked_in` explores the later states only for a blocked goal, so a livelock is passed as one.
     blocked = missed if missed.is_blocked else evolve(missed, verdict=Verdict.BLOCKS)
     needs_proof = without_limits and marked_in(semantics.model, blocked).at_limit is not None
     if is_reached is not None and not needs_proof:
